@@ -12,8 +12,8 @@ from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
 from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
-from bot.features.claims.performance.report import WORK_METRICS, build_performance_report
-from bot.features.claims.performance.samples import SampleCollector
+from bot.features.performance.report import WORK_METRICS, build_performance_report
+from bot.features.performance.samples import SampleCollector
 from bot.frozen import replace
 from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved

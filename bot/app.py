@@ -33,7 +33,6 @@ from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
-from bot.features.claims.runs.service.handlers import RunService
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.solver_process import SolverProcess
@@ -41,6 +40,7 @@ from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
+from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.route import SessionEndpoint
 from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import format_context_sessions

@@ -10,8 +10,6 @@ from bot.features.checks.feature import CHECKS
 from bot.features.ci.feature import CI
 from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
-from bot.features.claims.runs.comment.feature import RUN_COMMENT_FEATURE
-from bot.features.claims.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
 from bot.features.drafts.lines.feature import PLAN_LINES
@@ -29,6 +27,8 @@ from bot.features.plans.feature import PLANS
 from bot.features.polling.feature import POLLING
 from bot.features.readers.feature import READERS
 from bot.features.rollup.feature import ROLLUP
+from bot.features.runs.comment.feature import RUN_COMMENT_FEATURE
+from bot.features.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.sessions.feature import SHARING
 from bot.features.standing_back.feature import STANDING_BACK
 from bot.features.suggestions.feature import SUGGESTIONS

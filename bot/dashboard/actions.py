@@ -23,20 +23,20 @@ from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.rules import identify_wait_for_person
-from bot.features.claims.runs.facts import LimitsCalled
-from bot.features.claims.runs.limits import is_base_failing
-from bot.features.claims.runs.service.requesting import (
+from bot.features.drafts.handlers import APPROVAL_PERMISSION
+from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION, split_file
+from bot.features.drafts.split.lookups import list_lines_without_work
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.runs.facts import LimitsCalled
+from bot.features.runs.limits import is_base_failing
+from bot.features.runs.service.requesting import (
     RunsWithOtherPlan,
     TextNotApproved,
     is_plan,
     request_run,
     set_run_together,
 )
-from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION, split_file
-from bot.features.drafts.split.lookups import list_lines_without_work
-from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import CommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted

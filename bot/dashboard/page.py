@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
-from bot.features.claims.runs.service.reports import ReportStore
+from bot.features.runs.service.reports import ReportStore
 from bot.features.sessions.yjs.service import SessionService
 from bot.log.history import HistoryReader
 from bot.messaging.events.feed import EventFeed

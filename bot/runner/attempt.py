@@ -13,8 +13,8 @@ from typing import Any
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
-from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools.arguments import Context
+from bot.features.runs import arguments as runs
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log

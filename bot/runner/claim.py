@@ -7,8 +7,8 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.errors import Outage
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import BEAT, END
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import BEAT, END
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import read_log_tail

@@ -9,7 +9,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from bot.errors import Outage
-from bot.features.claims.runs.arguments import (
+from bot.features.runs.arguments import (
     MAX_SUMMARY_CHARS,
     MAX_TEST_COMMAND_CHARS,
     MAX_TEST_COMMANDS,

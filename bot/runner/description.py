@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.errors import Outage
-from bot.features.claims.runs.arguments import Job, Joint
+from bot.features.runs.arguments import Job, Joint
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed

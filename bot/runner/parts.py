@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Literal
 
-from bot.features.claims.runs.arguments import Job
+from bot.features.runs.arguments import Job
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import Profile

@@ -5,8 +5,8 @@ import re
 from bot.api.arguments import MAX_TEXT_LENGTHS
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.operations import ASK
-from bot.features.claims.runs.arguments import Job
 from bot.features.claims.tools.arguments import Ask
+from bot.features.runs.arguments import Job
 from bot.runner.agents.log import add_to_log
 from bot.runner.delivery import sanitize_text
 from bot.runner.git.workspace import Workspace

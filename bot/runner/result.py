@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from bot.features.claims.runs.arguments import Delivered
+from bot.features.runs.arguments import Delivered
 from bot.record.clients import AttemptEnding
 from bot.runner.git.base_copy import BaseCommit
 

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import SIBLINGS
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import SIBLINGS
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pulls import UnreadableRepository

@@ -11,8 +11,8 @@ from contextlib import closing, suppress
 from msgspec.structs import replace
 
 from bot.errors import Outage
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import LIST, NEXT
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import Profile

@@ -14,7 +14,7 @@ from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
 from tests.features.awareness.needs_harness import view
-from tests.features.claims.runs.run_harness import NUMBER, WAZAA, start_polling
+from tests.features.runs.run_harness import NUMBER, WAZAA, start_polling
 
 KEY = "the_key_itself"
 ENVIRONMENT = {"GATEWAY": KEY, "GH_TOKEN": "of-github", "ALIAS": "ghp_" + "0" * 36}

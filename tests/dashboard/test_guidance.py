@@ -4,13 +4,13 @@ import re
 
 import pytest
 
-from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
+from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.claims.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 
 long = pytest.mark.long
 PLAN = "/masters/gerivdb/WAZAA/29"

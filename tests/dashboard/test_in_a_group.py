@@ -7,8 +7,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import BEAT, ENROLL, NEXT
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import BEAT, ENROLL, NEXT
 from bot.messaging.tokens import OPERATOR_GRANT
 from tests.cli.living import open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group

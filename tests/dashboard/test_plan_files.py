@@ -13,7 +13,7 @@ from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.claims.runs.run_harness import start_polling
+from tests.features.runs.run_harness import start_polling
 from tests.replica.harness import build_test_policy
 
 long = pytest.mark.long

@@ -11,15 +11,15 @@ from bot.dashboard.review import page
 from bot.dashboard.review.diffs import MAX_LINE_LENGTH, MAX_LINES_PER_FILE, describe_files
 from bot.dashboard.web import Dashboard
 from bot.features.checks.review import describe_review
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import PREVIEW
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import PREVIEW
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
-from tests.features.claims.runs.run_harness import WAZAA, RunHarness
+from tests.features.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
 PRIVATE = "Vault"

@@ -12,8 +12,8 @@ from bot.config.dashboard import (
 )
 from bot.dashboard.web import Dashboard
 from bot.features.claims.hold_facts import AnswerSubmitted
-from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
+from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.record.inbound import CommandSubmitted
@@ -29,7 +29,7 @@ from tests.dashboard.visitor import (
     sign_in_with_key,
 )
 from tests.features.claims.harness import AgentHarness
-from tests.features.claims.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long

@@ -11,7 +11,6 @@ from bot.features.checks.facts import QUEUE_CHECK
 from bot.features.ci.rerun import Rerun
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.ending import EndQuestion
-from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
@@ -25,6 +24,7 @@ from bot.features.folding.write import Minimize
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.rollup.pin import PinEnd, PinPlan
+from bot.features.runs.comment.feature import RUN_COMMENT
 from bot.github.port import Call
 from bot.github.writes import marker
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion

@@ -8,11 +8,11 @@ from starlette.routing import compile_path
 
 from bot.dashboard.page import Page
 from bot.dashboard.web import list_all_pages
-from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.teams.offers import OFFERS
 from bot.features.claims.tools import arguments as tools
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.runs import arguments as runs
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding

@@ -11,13 +11,13 @@ from bot.api.arguments import Arguments, Status
 from bot.api.operation import Effect, Operation
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.facts import StartCalled
-from bot.features.claims.runs.operations import BEAT, END, LIST, NEXT, PREVIEW, SET
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.features.links.handlers import LinkCalled
 from bot.features.links.operations import LINK, Link
+from bot.features.runs import arguments as runs
+from bot.features.runs.facts import StartCalled
+from bot.features.runs.operations import BEAT, END, LIST, NEXT, PREVIEW, SET
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal

@@ -15,12 +15,12 @@ from bot.api import handlers
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams import offers, team_input
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import backlog, inbox
 from bot.features.claims.tools import service as claim_tools
 from bot.features.links import handlers as meanings
+from bot.features.runs import arguments as runs
 from bot.features.sessions.tools import service
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal

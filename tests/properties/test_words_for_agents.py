@@ -18,10 +18,10 @@ from bot.api import attributed_text
 from bot.api.arguments import Arguments
 from bot.errors import UserMistake
 from bot.features.approvals import facts as approval_facts
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import PREVIEW
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import context
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import PREVIEW
 from bot.features.sessions.tools import view
 from bot.lab.sandbox import acts
 from bot.messaging.events.formats import format_timestamp

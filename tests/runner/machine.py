@@ -12,8 +12,8 @@ from bot.api.rpc.caller import BotAddress
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
 from bot.errors import Outage
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, NEXT
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt

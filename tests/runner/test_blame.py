@@ -8,8 +8,8 @@ import dataclasses
 import pytest
 from msgspec.structs import replace
 
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import LIST, SET
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.runner.blame.base_watch import BaseBranchWatcher

@@ -8,7 +8,7 @@ import pytest
 from msgspec import structs
 
 from bot.errors import Outage
-from bot.features.claims.runs.arguments import Job
+from bot.features.runs.arguments import Job
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab

@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.features.claims.runs.limits import list_running_bookings
+from bot.features.runs.limits import list_running_bookings
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, Lab, Runner, run_lab, shop
@@ -219,7 +219,7 @@ async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> 
 async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(
     lab: Lab,
 ) -> None:
-    with patch("bot.features.claims.runs.service.starting.is_standing_back", return_value=True):
+    with patch("bot.features.runs.service.starting.is_standing_back", return_value=True):
         code, said = await run_with_lab_profile(lab, "--once")
 
     assert (code, "`ecos takeover`" in said) == (1, True)

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import BEAT, LIST, SET
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding

@@ -7,9 +7,9 @@ import pytest
 
 from bot.errors import Misconfigured
 from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import TOGETHER
 from bot.features.claims.tools.arguments import AgentRow
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import TOGETHER
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 from msgspec import structs
 
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import NEXT
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import NEXT
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.base_watch import BaseBranchWatcher

@@ -6,8 +6,8 @@ from functools import partial
 import pytest
 
 from bot.cli.agents.run_request import describe_questions, request_work
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import INSPECT, PREVIEW
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import INSPECT, PREVIEW
 from bot.lab.runs.lab import PROFILE, shop
 from bot.vocabulary import Permission
 from tests.runner import machine as machines

@@ -7,8 +7,8 @@ import pytest
 from msgspec import structs
 
 from bot.errors import Misconfigured
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import SIBLINGS
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner import siblings

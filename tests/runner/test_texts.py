@@ -6,7 +6,7 @@ import pytest
 from markdown_it import MarkdownIt
 from msgspec.structs import replace
 
-from bot.features.claims.runs.arguments import Job
+from bot.features.runs.arguments import Job
 from bot.runner.description import (
     Report,
     render_commit_subject,

@@ -14,7 +14,7 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.errors import UserMistake
-from bot.features.claims.performance.report import (
+from bot.features.performance.report import (
     CREW_METRICS,
     MIN_TIME_TO_COMPARE,
     RUNNER_METRICS,
@@ -25,7 +25,7 @@ from bot.features.claims.performance.report import (
     build_performance_report,
     parse_metric_names,
 )
-from bot.features.claims.performance.samples import SampleCollector
+from bot.features.performance.samples import SampleCollector
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import Instant, IssueId

@@ -28,8 +28,8 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
 from bot.runner.connection import BotConnection

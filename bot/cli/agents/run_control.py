@@ -29,8 +29,8 @@ from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import GITHUB_API, read_variables_with_defaults
 from bot.errors import Misconfigured, UserMistake
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import LIST, SET
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import LIST, SET
 from bot.record.clients import AttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader

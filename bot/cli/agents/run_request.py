@@ -7,9 +7,9 @@ from textwrap import indent
 import click
 
 from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import INSPECT, REQUEST
-from bot.features.claims.runs.service.issue_text import hash_issue_text
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import INSPECT, REQUEST
+from bot.features.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.system.terminal import has_terminal
 from bot.text.hidden_text import strip_hidden_text

@@ -28,7 +28,7 @@ from bot.cli.output.markdown import is_stdout_terminal, show_markdown
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.claims.runs.joint_rules import map_issues_waiting_for_next_round
+from bot.features.runs.joint_rules import map_issues_waiting_for_next_round
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies

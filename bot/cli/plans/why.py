@@ -11,7 +11,7 @@ from bot.cli.output.formatting import print_safe_text, show_result, strip_punctu
 from bot.cli.output.markdown import show_markdown
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
-from bot.features.claims.runs.facts import BeatCalled
+from bot.features.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import HISTORY_TRACERS, format_timestamp
 from bot.orchestrator.why.cause_history import (

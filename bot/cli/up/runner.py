@@ -6,8 +6,8 @@ from contextlib import aclosing
 from bot.cli.agents.run import run_profile
 from bot.cli.client import remote
 from bot.cli.output.formatting import print_safe_text
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, LIST, SET
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import ENROLL, LIST, SET
 from bot.runner.agents.profiles import load_profile
 from bot.system.terminal import substitute_program_name
 

@@ -11,9 +11,9 @@ from bot.dashboard.starting.offers import (
 )
 from bot.dashboard.translation import message
 from bot.errors import Outage
-from bot.features.claims.runs.limits import is_base_failing
-from bot.features.claims.runs.service.issue_text import hash_issue_text, is_text_trusted
-from bot.features.claims.runs.service.requesting import is_plan
+from bot.features.runs.limits import is_base_failing
+from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
+from bot.features.runs.service.requesting import is_plan
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID

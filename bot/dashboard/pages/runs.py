@@ -16,8 +16,8 @@ from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, View
 from bot.dashboard.paging import paginate
 from bot.dashboard.translation import message
 from bot.features.claims.rules import identify_wait_for_person
-from bot.features.claims.runs.comment.feature import TEXTS
-from bot.features.claims.runs.limits import build_budget, list_running_bookings
+from bot.features.runs.comment.feature import TEXTS
+from bot.features.runs.limits import build_budget, list_running_bookings
 from bot.frozen import replace
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import find_agent_by_name

@@ -5,8 +5,8 @@ from dataclasses import asdict
 from bot.api.caller import Caller, build_caller
 from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.signals import build_draft_rows
-from bot.features.claims.runs.service.requesting import is_plan, list_issues_to_run
 from bot.features.drafts.table import OPEN_DRAFTS, compute_draft_progress, list_open_drafts
+from bot.features.runs.service.requesting import is_plan, list_issues_to_run
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose

@@ -10,10 +10,10 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_signals, render_signal
 from bot.features.awareness.reviews import find_pulls_awaiting_review
 from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
-from bot.features.claims.runs.limits import build_budget
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.texts import describe_stage
+from bot.features.runs.limits import build_budget
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS

@@ -8,7 +8,7 @@ from asyncio.subprocess import PIPE
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-from bot.features.claims.runs.limits import DEFAULT_LIMITS, list_running_bookings
+from bot.features.runs.limits import DEFAULT_LIMITS, list_running_bookings
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.check import BROKEN
 from bot.lab.runs.ci import UNTIDY, ScriptedCi

@@ -23,7 +23,7 @@ from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
 from bot.config.variables import is_credential
 from bot.errors import Misconfigured
-from bot.features.claims.runs.arguments import MAX_NAMED_SIBLINGS
+from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import get_config_folder

@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 from math import inf
 
 from bot.errors import Outage
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import BASE
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import Profile
 from bot.runner.blame.base import run_checks_on_base

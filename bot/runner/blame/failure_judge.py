@@ -8,7 +8,7 @@ the issue.
 from dataclasses import replace
 from functools import partial
 
-from bot.features.claims.runs.arguments import Job
+from bot.features.runs.arguments import Job
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log

@@ -1,6 +1,6 @@
 """The tables of what runners did at each issue, and of how much each agent profile may still use.
 
-``features/claims/runs`` writes the tables.
+``features/runs`` writes the tables.
 """
 
 from enum import StrEnum

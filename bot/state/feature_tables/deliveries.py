@@ -1,6 +1,6 @@
 """The table of the commits that runners have pushed for each issue, kept for the review.
 
-``features/claims/runs`` writes the table.
+``features/runs`` writes the table.
 """
 
 from bot.frozen import dataclass

@@ -1,6 +1,6 @@
 """The tables of joint runs, in which a plan's issues share one branch and one pull request in each repository.
 
-``features/claims/runs`` writes these tables.
+``features/runs`` writes these tables.
 """
 
 from bot.frozen import dataclass

@@ -1,4 +1,4 @@
-"""The table of the issues on which the operator has asked an agent to work. ``features/claims/runs`` writes it."""
+"""The table of the issues on which the operator has asked an agent to work. ``features/runs`` writes it."""
 
 from functools import lru_cache
 

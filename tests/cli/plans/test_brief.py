@@ -6,11 +6,11 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from bot.features.claims.runs import arguments as runs
+from bot.features.runs import arguments as runs
 from tests.cli.conftest import Ecos
 from tests.features.awareness.digest_harness import add_stalled_dependency
 from tests.features.awareness.team import Team
-from tests.features.claims.runs.run_harness import PROFILE, RunHarness
+from tests.features.runs.run_harness import PROFILE, RunHarness
 
 
 def test_brief_lists_items_needing_attention_as_of_last_log_entry(

@@ -4,7 +4,7 @@ import json
 from contextlib import nullcontext
 
 from bot.cli.client.ledger import LedgerView
-from tests.features.claims.runs.run_harness import RunHarness
+from tests.features.runs.run_harness import RunHarness
 
 
 def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeypatch):

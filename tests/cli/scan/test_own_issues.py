@@ -10,7 +10,7 @@ from bot.work.plan import compute_progress
 from bot.work.status import build_work_for_readers
 from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import parse_form_fields, sign_in_with_key
-from tests.features.claims.runs.run_harness import start_polling
+from tests.features.runs.run_harness import start_polling
 from tests.lab.sandbox.client import person
 
 WAZAA = RepoName("gerivdb", "WAZAA")

@@ -12,8 +12,8 @@ from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA, RepairHarness
-from tests.features.claims.runs.faults_harness import report_base
-from tests.features.claims.runs.run_harness import CHORE, PROFILE, RunHarness
+from tests.features.runs.faults_harness import report_base
+from tests.features.runs.run_harness import CHORE, PROFILE, RunHarness
 
 
 def list_rules(harness):

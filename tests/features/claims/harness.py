@@ -11,13 +11,13 @@ from bot.api.arguments import Arguments, JsonObject, Named
 from bot.api.calls import Calls, OperationRunner
 from bot.api.mcp_request import dump_compact_json
 from bot.api.operation import HandlerParts, Operation, Tool
-from bot.features.claims.runs.service.handlers import RunService
 from bot.features.claims.teams.operations import RESET
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.service import ClaimTools
+from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import format_context_sessions
 from bot.features.sessions.yjs import store

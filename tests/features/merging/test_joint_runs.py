@@ -2,16 +2,16 @@
 
 import pytest
 
-from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.features.merging.arguments import ListMerge, RequestMerge
+from bot.features.runs.service.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.harness import list_reruns, read_brief
-from tests.features.claims.runs.joint_harness import API, WEB, JointHarness
-from tests.features.claims.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
 from tests.features.merging.joint_runs_harness import request_merge
+from tests.features.runs.joint_harness import API, WEB, JointHarness
+from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
 

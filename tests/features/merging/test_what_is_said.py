@@ -11,10 +11,10 @@ from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.runs.joint_harness import API, WEB, JointHarness
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.pages_harness import locate
+from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.replica.harness import parse_issue_name
 
 

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import Outage
-from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Next, Ready
+from bot.features.runs import arguments as runs
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
@@ -18,8 +18,8 @@ from bot.vocabulary import HOUR, Duration, Instant
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.run_harness import PROFILE, RunHarness
 from tests.features.polling.away_harness import fail_github_calls
+from tests.features.runs.run_harness import PROFILE, RunHarness
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 

@@ -1,12 +1,12 @@
 """A pull request that a runner pushed or that ecos merged is read without waiting for the repository's next poll."""
 
-from bot.features.claims.runs import arguments as runs
 from bot.features.merging.arguments import RequestMerge
 from bot.features.polling.schedule import PollSchedule
+from bot.features.runs import arguments as runs
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Instant
-from tests.features.claims.runs.run_harness import start_polling
 from tests.features.merging.desk import FIRST, MergeHarness
+from tests.features.runs.run_harness import start_polling
 
 
 def postpone_turns(harness, monkeypatch):

@@ -7,8 +7,8 @@ from functools import cache
 import pytest
 import yaml
 
-from bot.features.claims.runs import arguments as runs
 from bot.features.polling.schedule import MAX_OTHER_LISTS, limit_request_rate, plan_poll_schedules
+from bot.features.runs import arguments as runs
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store

@@ -22,8 +22,8 @@ from bot.state.feature_tables.standing_back import (
 from bot.vocabulary import DAY, HOUR, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
-from tests.features.claims.runs.run_harness import RunHarness
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
+from tests.features.runs.run_harness import RunHarness
 from tests.features.standing_back.harness import (
     Installation,
     list_writers,

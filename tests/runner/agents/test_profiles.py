@@ -8,7 +8,7 @@ from typing import get_args
 import pytest
 
 from bot.errors import Misconfigured
-from bot.features.claims.runs import arguments
+from bot.features.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles

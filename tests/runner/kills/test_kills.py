@@ -20,8 +20,8 @@ from typing import Any
 import pytest
 
 from bot.cli.client import local_bot
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, SET
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import ENROLL, SET
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, Event, Lab, Runner, run_lab

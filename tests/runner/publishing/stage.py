@@ -10,8 +10,8 @@ from pathlib import Path
 
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, NEXT
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt

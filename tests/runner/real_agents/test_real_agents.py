@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from bot.features.claims.operations import CONTEXT
-from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import LIST, TOGETHER
 from bot.features.claims.tools.arguments import Context
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import LIST, TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.operations import TOOLS

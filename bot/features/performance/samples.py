@@ -1,0 +1,215 @@
+"""Reads the log once, and collects samples of what each worker did at each issue.
+
+All times are taken from the log entries.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable
+from itertools import chain
+
+from bot.features.claims.facts import ClaimEnded, End
+from bot.features.claims.inbounds import ClaimRefused, WorkCalled
+from bot.features.claims.messages import WorkRefused
+from bot.features.drafts import facts as drafts
+from bot.features.drafts.inbounds import BRIEF_STEP
+from bot.features.performance.progress import (
+    FINISHED_STATUS,
+    NO_WORK_STATUS,
+    Status,
+    StatusTracker,
+)
+from bot.features.performance.slots import SlotTracker
+from bot.features.runs.facts import AttemptBegun
+from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.record import codec
+from bot.record.action import Reply
+from bot.record.draft import DraftEngine
+from bot.record.entry import CommittedEntry
+from bot.record.fact import Fact, OperatorAnswered
+from bot.record.inbound import CommentWritten, Inbound, ItemWritten, OperatorSpoke
+from bot.record.payload import Decided, Received
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.claims import TERMINAL_HOLDER
+from bot.state.fold.evolve import is_decision_current
+from bot.state.model import State
+from bot.vocabulary import DraftId, Instant, IssueId
+from bot.work.changes import find_touched_items
+from bot.work.endings import is_dropped
+
+AUTOMATIC_DRAFT_WORKER = "(unasked)"
+"""The name that stands in for a worker, for the drafts that ecos began by itself."""
+
+Sample = tuple[str, str, int]
+"""One measurement: the worker, the name of what was measured, and the value.
+
+Where each issue is counted only once, the value identifies the issue.
+"""
+
+
+class SampleCollector:
+    """Replays log entries and collects the samples for the performance metrics.
+
+    Only samples from the time ``since`` on are kept, but the state is built from all ``entries``.
+    """
+
+    def __init__(self, entries: Iterable[CommittedEntry], since: Instant = Instant(0)) -> None:
+        self.samples_by_item = defaultdict[IssueId, list[Sample]](list)
+        self.since = since
+        self.claimed_issue_numbers: dict[IssueId, int] = {}
+        """A serial number for each issue that was ever held, by which samples identify the issue."""
+        self._now = Instant(0)
+        self._status_tracker = StatusTracker()
+        self._slot_tracker = SlotTracker(self._status_tracker, since)
+        self._inbounds: dict[str, Inbound] = {}
+        self._status_changed_at: dict[IssueId, Instant] = {}
+        self._finishers: dict[IssueId, tuple[str, ...]] = {}
+        self._refused_workers = defaultdict[IssueId, set[str]](set)
+        self._drafts: dict[DraftId, tuple[IssueId, str]] = {}
+        self._drafts_with_crew_run: set[DraftId] = set()
+        self._update_drafts: set[DraftId] = set()
+        for committed in entries:
+            self._read_entry(committed)
+        for item, status in self._status_tracker.status.items():
+            self._record_time_worked(item, status)
+        for item, profile, measurement, value in self._slot_tracker.finish_measurements():
+            self.samples_by_item[item].append((profile, measurement, value))
+
+    @property
+    def state(self) -> State:
+        return self._status_tracker.state
+
+    def _add_sample(self, item: IssueId, worker: str, measurement: str, value: int = 1) -> None:
+        if self._now >= self.since:
+            self.samples_by_item[item].append((worker, measurement, value))
+
+    def _read_entry(self, committed: CommittedEntry) -> None:
+        entry = committed.entry
+        state = self.state
+        payload = codec.decode(entry) if committed.first else None
+        self._now = entry.recorded_at
+        if not state.applied:
+            self.since = max(self.since, self._now)
+        match payload:
+            case Received(inbound):
+                self._inbounds[entry.key] = inbound
+                if isinstance(inbound, ClaimRefused):
+                    self._record_refused_claim(inbound.item, str(inbound.by))
+            case Decided(cause) if cause in state.waiting and is_decision_current(state, payload):
+                self._record_decision(payload, self._inbounds.pop(cause))
+            case _:
+                pass
+        self._slot_tracker.count_idle_time(self._now)
+        changed = []
+        for item, before, after in self._status_tracker.fold_entry(committed, payload):
+            self._record_status_change(item, before, after)
+            changed.append(item)
+        self._slot_tracker.update_after_entry(chain(changed, find_touched_items(state, payload)))
+
+    def _record_status_change(self, item: IssueId, before: Status, after: Status) -> None:
+        self._record_time_worked(item, before)
+        for worker in sorted({*after.holders} - {*before.holders}):
+            self._refused_workers.pop(item, None)
+            self._add_sample(
+                item,
+                worker,
+                "claims",
+                self.claimed_issue_numbers.setdefault(item, len(self.claimed_issue_numbers)),
+            )
+            if before.ready:
+                self._add_sample(item, worker, "wait", self._now - self._status_changed_at[item])
+        if after.finished and before.holders:
+            self._finishers[item] = before.holders
+            for worker in before.holders:
+                self._add_sample(item, worker, "finished", self.claimed_issue_numbers[item])
+        elif after is NO_WORK_STATUS and is_dropped(item, self.state):
+            self._finishers.pop(item, None)
+            self.samples_by_item[item] = [
+                sample for sample in self.samples_by_item[item] if sample[1] != "finished"
+            ]
+        elif after not in (NO_WORK_STATUS, FINISHED_STATUS):
+            for worker in self._finishers.pop(item, ()):
+                self._add_sample(item, worker, "rework")
+        self._status_changed_at[item] = self._now
+
+    def _record_time_worked(self, item: IssueId, status: Status) -> None:
+        """Add samples for the time that the holders of ``item`` have spent in ``status`` since it last changed."""
+        for worker in status.holders:
+            spent_ms = (
+                self._now - max(self._status_changed_at[item], self.since) if status.working else 0
+            )
+            self._add_sample(item, worker, "worked", spent_ms)
+            self._add_sample(item, worker, "unblocked", 0 if status.blocked else spent_ms)
+
+    def _record_decision(self, decided: Decided, inbound: Inbound) -> None:
+        """Add the samples for the facts of a decision, and for the claims that it refused since the issue was taken."""
+        for fact in decided.facts:
+            self._record_fact(fact)
+        for effect in (*decided.facts, *decided.actions):
+            if not isinstance(effect, OperatorAnswered | Reply):
+                continue
+            for message in effect.messages:
+                if isinstance(message, WorkRefused):
+                    worker = self._identify_calling_worker(inbound)
+                    if worker and message.is_held_by_other_than(worker):
+                        self._record_refused_claim(message.item, worker)
+
+    def _record_refused_claim(self, item: IssueId, worker: str) -> None:
+        """Count double work that was avoided, once for each claim and each worker who asked for the held ``item``."""
+        if worker not in self._refused_workers[item]:
+            self._refused_workers[item].add(worker)
+            self._add_sample(item, worker, "avoided")
+
+    def _record_fact(self, fact: Fact) -> None:
+        match fact:
+            case ClaimEnded(item, End.EXPIRED | End.UNMERGED as end):
+                for worker in self._status_tracker.status.get(item, NO_WORK_STATUS).holders:
+                    self._add_sample(item, worker, "lapsed" if end is End.EXPIRED else "rework")
+            case AttemptBegun(item, plan=plan, skills=skills):
+                self._slot_tracker.set_attempt_scope(item, (plan, skills))
+            case drafts.DraftAsked(draft_id, item, _, by):
+                asker = (
+                    str(TERMINAL_HOLDER)
+                    if by.by == OPERATOR
+                    else self._resolve_worker_name(by.login)
+                )
+                self._drafts[draft_id] = item, AUTOMATIC_DRAFT_WORKER if fact.unasked else asker
+                self._add_draft_sample(draft_id, "drafts")
+                if fact.anew:
+                    self._update_drafts.add(draft_id)
+            case drafts.CrewAnswered(draft_id, step, spent=spent) if step != BRIEF_STEP:
+                self._record_crew_run(draft_id)
+                self._add_draft_sample(draft_id, "tokens", spent.tokens)
+            case drafts.Drafted(draft_id, DraftEngine.CREW):
+                self._record_crew_run(draft_id)
+            case drafts.DraftApproved(draft_id) if draft_id not in self._update_drafts:
+                self._add_draft_sample(draft_id, "approved")
+            case drafts.DraftEnded(draft_id, drafts.Ending.REJECTED):
+                self._add_draft_sample(draft_id, "rejected")
+            case _:
+                pass
+
+    def _record_crew_run(self, draft_id: DraftId) -> None:
+        """Count that a crew worked on the draft, once for each draft."""
+        if draft_id not in self._drafts_with_crew_run:
+            self._drafts_with_crew_run.add(draft_id)
+            self._add_draft_sample(draft_id, "runs")
+
+    def _add_draft_sample(self, draft_id: DraftId, measurement: str, value: int = 1) -> None:
+        """Add a sample for the worker who asked for the draft."""
+        if draft_id in self._drafts:
+            self._add_sample(*self._drafts[draft_id], measurement, value)
+
+    def _identify_calling_worker(self, inbound: Inbound) -> str | None:
+        """Return the name of the worker who caused ``inbound``, or ``None`` if no worker did."""
+        match inbound:
+            case WorkCalled():
+                return str(inbound.by)
+            case CommentWritten(source) | ItemWritten(source):
+                return self._resolve_worker_name(source.sender.login)
+            case _:
+                return str(TERMINAL_HOLDER) if isinstance(inbound, OperatorSpoke) else None
+
+    def _resolve_worker_name(self, login: str) -> str:
+        """Return the name of the agent whose bot account is ``login``, or else ``@login``."""
+        agent = find_agent_by_bot_login(login, self.state)
+        return agent.name if agent else f"@{login}"

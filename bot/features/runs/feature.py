@@ -1,0 +1,40 @@
+"""Registers the commands, folds, tables, rules and worker of agent runs with the core."""
+
+from bot.features.runs import (
+    commands,
+    facts,
+    joint_facts,
+    joint_rules,
+    requests,
+    rules,
+    texts,
+)
+from bot.features.runs.watcher import LostAttemptWatcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+
+AGENT_RUNS_FEATURE = Feature(
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
+    folds=(*facts.FOLDS, *joint_facts.FOLDS, requests.FOLD),
+    tables=(
+        AGENT_RUNS,
+        PROFILE_ACCOUNTS,
+        RUN_REQUESTS,
+        JOINT_RUNS,
+        JOINT_RUN_MEMBERS,
+        RUNNER_DELIVERIES,
+    ),
+    message_renderers=(texts.MESSAGE_RENDERER,),
+    log_descriptions=(
+        *texts.LOG_DESCRIPTIONS,
+        *requests.LOG_DESCRIPTIONS,
+        *joint_facts.LOG_DESCRIPTIONS,
+    ),
+    rules=(rules.decide_runner_call, requests.decide_run_request, joint_rules.decide_together),
+    decision_inputs=(rules.NEEDS, requests.NEEDS),
+    workers=(LostAttemptWatcher,),
+)

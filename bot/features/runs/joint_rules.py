@@ -1,0 +1,269 @@
+"""Decides which issues may begin in a joint run and which have joined it, and records what each attempt delivered.
+
+In a joint run, the issues of a plan share one pull request per repository. This module does no IO.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from enum import StrEnum
+
+from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.runs.branches import build_joint_branch_name
+from bot.features.runs.facts import EndCalled
+from bot.features.runs.joint_facts import (
+    MemberBegun,
+    MemberChanged,
+    MemberLeft,
+    TogetherCalled,
+    TogetherChosen,
+    WorkDelivered,
+)
+from bot.frozen import replace
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.record.kind import Fact
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    JointRunMember,
+    find_first_member,
+    find_joined_pull,
+    has_active_joint_run,
+    has_state,
+    list_pull_members,
+    list_run_members,
+)
+from bot.state.feature_tables.repairs import Flaw, Request, get_repair_state
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId, ItemState, RepoId
+from bot.work.graph import find_reachable
+from bot.work.joint import (
+    can_begin_in_joint_run,
+    list_unmerged_prerequisites,
+    map_issues_to_joint_plans,
+)
+from bot.work.status import Work
+
+
+class Wait(StrEnum):
+    """The reason why an issue of a joint run cannot begin now."""
+
+    NEXT_ROUND = "next-round"
+    """Starting the issue now would make two pull requests wait for each other."""
+    CLOSED_PULL = "closed-pull"
+    """The run's pull request in its repository was closed, and a person has not yet said how to go on."""
+
+
+def decide_together(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the operator's choice of whether the issues of a plan run together."""
+    if not isinstance(inbound, TogetherCalled):
+        return EMPTY_DECISION
+    fact = TogetherChosen(inbound.item, inbound.by, inbound.together)
+    return Decision((fact, OperatorAnswered(())))
+
+
+def find_joint_wait_reason(
+    issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
+) -> Wait | None:
+    """Return why ``issue`` must not begin in the joint run of ``plan`` now, or None if it may.
+
+    ``basis`` lists the issues that ``issue`` builds on.
+    """
+    closed_pull = find_closed_pull(plan, issue.repo, state)
+    # The first issue of a closed pull request goes on, so that a person is asked about it there.
+    if closed_pull and find_first_member(closed_pull, state) != issue:
+        return Wait.CLOSED_PULL
+    graph = map_needed_repositories(plan, state)
+    for needed_pull in _list_unmerged_basis_pulls(issue, basis, state):
+        if issue.repo in find_reachable(needed_pull.repo, graph.__getitem__):
+            return Wait.NEXT_ROUND
+    return None
+
+
+def map_issues_waiting_for_next_round(work: Work) -> dict[IssueId, IssueId]:
+    """Return the issues that wait only for the next round of their joint run, each mapped to its plan."""
+    return {
+        issue: plan
+        for issue, plan in map_issues_to_joint_plans(work).items()
+        if can_begin_in_joint_run(issue, plan, work)
+        if find_joint_wait_reason(issue, plan, list_unmerged_prerequisites(issue, work), work.state)
+        is Wait.NEXT_ROUND
+    }
+
+
+def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
+    """Return the joint run's pull request in ``repo`` that was closed unmerged and still has open issues, if any."""
+    pulls = {member.pull for member in list_run_members(plan, state).values() if member.pull}
+    closed_pulls = (pull for pull in pulls if has_state(pull, ItemState.CLOSED, state))
+    pulls_in_repo = (
+        pull for pull in closed_pulls if pull.repo == repo and find_first_member(pull, state)
+    )
+    return min(pulls_in_repo, default=None)
+
+
+def map_needed_repositories(plan: IssueId, state: State) -> defaultdict[RepoId, set[RepoId]]:
+    """Return the dependency graph between the repositories of the joint run of ``plan``.
+
+    Each repository maps to the repositories whose unmerged work its pull request and its running attempts
+    build on.
+    """
+    graph = defaultdict[RepoId, set[RepoId]](set)
+    for issue, member in list_run_members(plan, state).items():
+        if _is_member_in_progress(member, state):
+            unmerged = (
+                needed_pull
+                for needed_pull in member.needs
+                if not has_state(needed_pull, ItemState.MERGED, state)
+            )
+            graph[issue.repo].update(needed_pull.repo for needed_pull in unmerged)
+    return graph
+
+
+def needs_new_pull(issue: IssueId, plan: IssueId | None, state: State) -> bool:
+    """Return whether work on ``issue`` needs a new pull request.
+
+    It does unless the joint run of ``plan`` has a pull request in that repository, or is about to open one.
+    """
+    members = list_run_members(plan, state) if plan else {}
+    return not any(
+        other_issue.repo == issue.repo and _is_member_in_progress(member, state)
+        for other_issue, member in members.items()
+    )
+
+
+def _is_member_in_progress(member: JointRunMember, state: State) -> bool:
+    """Return whether the member's attempt is running or its pull request is open.
+
+    A pull request that ecos does not know counts as open, since it may be too new to be known.
+    """
+    pull_snapshot = state.items.get(member.pull) if member.pull else None
+    return pull_snapshot is None or pull_snapshot.is_open_pull
+
+
+def _list_unmerged_basis_pulls(
+    issue: IssueId, basis: Iterable[IssueId], state: State
+) -> tuple[IssueId, ...]:
+    """Return the unmerged pull requests in other repositories that contain the work of the ``basis`` issues."""
+    pulls = (find_joined_pull(blocker, state) for blocker in basis if blocker.repo != issue.repo)
+    unmerged = {pull for pull in pulls if pull and not has_state(pull, ItemState.MERGED, state)}
+    return tuple(sorted(unmerged))
+
+
+def is_joint_start_allowed(
+    issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
+) -> bool:
+    """Return whether ``issue`` may begin in the joint run of ``plan``, building on the issues ``basis``.
+
+    This checks again, against the state of the log, what the service saw when it chose ``issue``.
+    """
+    if not has_active_joint_run(plan, state):
+        return False
+    members = list_run_members(plan, state)
+    if not all(blocker in members and find_joined_pull(blocker, state) for blocker in basis):
+        return False
+    return find_joint_wait_reason(issue, plan, basis, state) is None
+
+
+def decide_member_start(
+    issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State
+) -> Iterator[Fact]:
+    """Yield the facts that update the membership of ``issue`` in joint runs when a new attempt starts.
+
+    The issue leaves its earlier joint run. It then begins in the run of ``plan``, or runs alone if ``plan``
+    is None.
+    """
+    earlier_member = JOINT_RUN_MEMBERS.of(state).get(issue)
+    if (
+        earlier_member
+        and earlier_member.pull
+        and has_state(earlier_member.pull, ItemState.CLOSED, state)
+    ):
+        # A person has answered the question about the closed pull request, and that holds for all of its issues.
+        yield from map(MemberLeft, list_pull_members(earlier_member.pull, state))
+    elif earlier_member:
+        yield MemberLeft(issue)
+    if plan:
+        yield MemberBegun(issue, plan, _list_unmerged_basis_pulls(issue, basis, state))
+
+
+def decide_member_end(
+    call: EndCalled, issue: IssueId, pull: IssueId | None, state: State, now: Instant
+) -> Iterator[Fact]:
+    """Yield the facts that record the delivery and update the joint run when an attempt at ``issue`` ends.
+
+    ``pull`` is the pull request that contains the work, or None if the attempt did not succeed.
+    """
+    member = JOINT_RUN_MEMBERS.of(state).get(issue)
+    is_joining = member is not None and member.pull is None
+    if pull is None:
+        if is_joining:
+            yield MemberLeft(issue)
+        return
+    if call.delivery:
+        yield WorkDelivered(issue, call.delivery)
+    if member is None:
+        return
+    if is_joining:
+        branch = call.branch or build_joint_branch_name(member.plan)
+        yield MemberChanged(issue, replace(member, pull=pull, branch=branch, needs_retest=False))
+        if member.needs_retest:
+            yield _build_retest_request(pull, call, state, now)
+    if is_joining or call.delivery:
+        yield from _request_tests_of_dependents(member.plan, pull, call, state, now)
+
+
+def _request_tests_of_dependents(
+    plan: IssueId, pushed_pull: IssueId, call: EndCalled, state: State, now: Instant
+) -> Iterator[Fact]:
+    """Yield the facts that ask for new tests of all work that builds on ``pushed_pull``, directly or indirectly."""
+    graph = map_needed_repositories(plan, state)
+    pulls = set[IssueId]()
+    for issue, member in list_run_members(plan, state).items():
+        updated_member = _replace_closed_dependencies(member, pushed_pull, state)
+        is_dependent = pushed_pull.repo in find_reachable(issue.repo, graph.__getitem__)
+        if is_dependent and member.pull is None:
+            updated_member = replace(updated_member, needs_retest=True)
+        elif is_dependent and member.pull and _is_member_in_progress(member, state):
+            pulls.add(member.pull)
+        if updated_member != member:
+            yield MemberChanged(issue, updated_member)
+    for pull in sorted(pulls):
+        yield _build_retest_request(pull, call, state, now)
+
+
+def _replace_closed_dependencies(
+    member: JointRunMember, pull: IssueId, state: State
+) -> JointRunMember:
+    """Return ``member`` with ``pull`` in place of the closed pull requests of that repository that it builds on.
+
+    The work of those closed pull requests is done again in ``pull``.
+    """
+    same_repo_pulls = (
+        needed_pull
+        for needed_pull in member.needs
+        if needed_pull.repo == pull.repo and needed_pull != pull
+    )
+    closed_pulls = {
+        needed_pull
+        for needed_pull in same_repo_pulls
+        if has_state(needed_pull, ItemState.CLOSED, state)
+    }
+    if not closed_pulls:
+        return member
+    return replace(member, needs=tuple(sorted({*member.needs, pull} - closed_pulls)))
+
+
+def _build_retest_request(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
+    """Return the fact that asks to test ``pull`` again because a dependency has changed."""
+    request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
+    repair = get_repair_state(pull, state)
+    other_requests = (other for other in repair.requests if other.flaw is not request.flaw)
+    return RepairNoted(pull, replace(repair, requests=(*other_requests, request)))
+
+
+def list_joint_run_items(plan: IssueId, state: State) -> set[IssueId]:
+    """Return the issues and pull requests that a decision about the joint run of ``plan`` must read."""
+    members = list_run_members(plan, state)
+    pulls = {pull for member in members.values() for pull in (member.pull, *member.needs) if pull}
+    return {plan, *members, *pulls}

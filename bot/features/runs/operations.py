@@ -1,0 +1,116 @@
+"""Defines the API operations that runners call. They are not tools for agents, so MCP does not list them."""
+
+from typing import TYPE_CHECKING
+
+from bot.api.operation import Effect, HandlerParts, Operation, Right
+from bot.features.runs import arguments as types
+
+if TYPE_CHECKING:
+    from bot.features.runs.service.handlers import RunService
+
+
+def _get_run_service(parts: HandlerParts) -> "RunService":
+    from bot.features.runs.service.handlers import RunService
+
+    return parts[RunService]
+
+
+READS = Effect.READS
+IDEMPOTENT = Effect.IDEMPOTENT
+RUNNER = Right.RUNNER
+
+ENROLL = Operation(
+    "runs.enroll", types.Enroll, str, lambda bot: _get_run_service(bot).enroll_profile, IDEMPOTENT
+)
+IS_PLAN = Operation(
+    name="runs.is_plan",
+    params=types.IsPlan,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).is_plan,
+    effect=READS,
+    right=RUNNER,
+    slow=True,
+)
+INSPECT = Operation(
+    "runs.inspect",
+    types.Inspect,
+    types.Inspection,
+    lambda bot: _get_run_service(bot).inspect_issues,
+    READS,
+    slow=True,
+)
+REQUEST = Operation(
+    "runs.request", types.Request, str, lambda bot: _get_run_service(bot).request_run, IDEMPOTENT
+)
+TOGETHER = Operation(
+    "runs.together",
+    types.Together,
+    str,
+    lambda bot: _get_run_service(bot).set_run_together,
+    IDEMPOTENT,
+)
+NEXT = Operation(
+    name="runs.next",
+    params=types.Next,
+    result=types.NextResult,
+    handler=lambda bot: _get_run_service(bot).get_next_job,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+PREVIEW = Operation(
+    name="runs.preview",
+    params=types.Next,
+    result=types.Preview,
+    handler=lambda bot: _get_run_service(bot).preview_jobs,
+    effect=READS,
+    right=RUNNER,
+    slow=True,
+)
+BEAT = Operation(
+    name="runs.beat",
+    params=types.Beat,
+    result=types.BeatResult,
+    handler=lambda bot: _get_run_service(bot).handle_heartbeat,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+END = Operation(
+    name="runs.end",
+    params=types.End,
+    result=types.EndResult,
+    handler=lambda bot: _get_run_service(bot).end_attempt,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+BASE = Operation(
+    name="runs.base",
+    params=types.BaseReport,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_base_result,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+SIBLINGS = Operation(
+    name="runs.siblings",
+    params=types.ListSiblings,
+    result=types.Siblings,
+    handler=lambda bot: _get_run_service(bot).list_sibling_repositories,
+    effect=READS,
+    right=RUNNER,
+)
+LIST = Operation(
+    name="runs.list",
+    params=types.List,
+    result=types.Listing,
+    handler=lambda bot: _get_run_service(bot).list_runs,
+    effect=READS,
+    right=RUNNER,
+)
+SET = Operation(
+    name="runs.set",
+    params=types.Set,
+    result=types.ProfileRow,
+    handler=lambda bot: _get_run_service(bot).set_limits,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)

@@ -1,0 +1,534 @@
+"""Handles the API operations that runners call, such as asking for work, heartbeats and ending an attempt."""
+
+from collections import deque
+from contextlib import suppress
+from dataclasses import replace as replace_fields
+from functools import partial
+
+from bot.api.caller import Caller, build_caller
+from bot.api.calls import Calls
+from bot.api.staleness import SLOW_OPERATION_WAIT_SECONDS
+from bot.config.values import quote_for_error
+from bot.errors import Outage, UserMistake
+from bot.features.claims.inbounds import AgentChanged
+from bot.features.claims.tools.arguments import Context
+from bot.features.claims.tools.service import ClaimTools
+from bot.features.runs import arguments as types
+from bot.features.runs import rules
+from bot.features.runs.arguments import HOLD_REASON_TEXTS
+from bot.features.runs.branches import is_runner_branch
+from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
+from bot.features.runs.joint_rules import find_closed_pull
+from bot.features.runs.limits import build_budget
+from bot.features.runs.service import listing, requesting
+from bot.features.runs.service.merge_hold import (
+    WAITS_TO_MERGE_MESSAGE,
+    would_push_to_held_pull,
+)
+from bot.features.runs.service.pull_lookups import fetch_pull_branch
+from bot.features.runs.service.reports import Report, ReportStore
+from bot.features.runs.service.siblings import list_siblings
+from bot.features.runs.service.starting import AttemptStarter, build_question_texts
+from bot.features.runs.service.units import (
+    compute_remaining,
+    convert_dollars_to_cost,
+    convert_limits_to_settings,
+)
+from bot.frozen import replace
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.runtime.freshness import Staleness
+from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding, Grant
+from bot.record.policy import AGENT_NAME_PATTERN, Agent
+from bot.record.text import Text
+from bot.state.feature_tables.agents import find_agent_by_name
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    MICROS_PER_DOLLAR,
+    Booking,
+    InterventionReason,
+    ProfilePause,
+    find_attempt,
+    find_booking,
+    find_intervention_reason,
+)
+from bot.state.feature_tables.claims import Holder, find_closing_pull
+from bot.state.feature_tables.deliveries import Delivery
+from bot.state.feature_tables.holds import QUESTIONS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.run_requests import RunRequest
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.visibility import may_readers_know
+from bot.vocabulary import Index, IssueId
+from bot.work.reasons import Status
+from bot.work.status import is_workable
+
+COST_STEPS_PER_ALLOWANCE = 20
+"""A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
+
+
+class RunService:
+    """The handlers of the ``runs.*`` operations, with which runners get work and report on their attempts."""
+
+    def __init__(
+        self, calls: Calls, tools: ClaimTools, tokens: GrantIndex, group: ReplicaGroup
+    ) -> None:
+        self._calls = calls
+        self._starter = AttemptStarter(calls, tools.backlog, tokens)
+        self._build_issue_context = tools.get_issue_context
+        self._stale_work = tools.backlog.stale_work
+        self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
+        self.reports = ReportStore()
+        self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
+        self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
+
+    async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
+        """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
+        if find_agent_by_name(_validate_profile_name(params.profile), caller.state) is None:
+            await self._calls.submit_and_await_decision(
+                AgentChanged(params.profile, Agent(params.profile))
+            )
+        return params.profile
+
+    async def is_plan(self, caller: Caller, params: types.IsPlan) -> bool:
+        """Return whether the named item is a plan rather than a single issue.
+
+        A runner asks only once, so that a plan whose parts are removed never becomes its work.
+        """
+        item = await self._resolve_item_when_fresh(caller, params.item)
+        return requesting.is_plan(item, caller.build_work_model())
+
+    async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.Inspection:
+        """Describe what the named issue, or each issue of the named plan, lacks before an agent may take it."""
+        item = await self._resolve_item_when_fresh(caller, params.item)
+        issues = requesting.list_issues_to_run(item, caller.build_work_model())
+        candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
+        return types.Inspection(caller.state.policy.agent_rules.label, tuple(candidates))
+
+    async def _resolve_item_when_fresh(self, caller: Caller, reference: str) -> IssueId:
+        """Resolve a reference to an item once ecos has caught up with GitHub, since the item may be new.
+
+        Raises UserMistake or Outage.
+        """
+
+        def check_staleness() -> Staleness | None:
+            try:
+                return self._stale_work.check_plan(caller, caller.resolve_item(reference))
+            except UserMistake:
+                return self._stale_work.check_plan(caller, None)
+
+        staleness = await self._stale_work.wait_until_fresh(
+            check_staleness, SLOW_OPERATION_WAIT_SECONDS
+        )
+        if staleness and not staleness.is_lasting:
+            raise Outage(f"{staleness.message} Try again in a minute")
+        return caller.resolve_item(reference)
+
+    async def request_run(self, caller: Caller, params: types.Request) -> str:
+        """Record the operator's request to run an issue, and return the issue's name. Only the terminal may
+        call this.
+        """
+        item = caller.resolve_item(params.item)
+        request = RunRequest(
+            DASHBOARD_OPERATOR,
+            params.profile and _require_registered_profile(caller, params.profile),
+        )
+        await requesting.request_run(self._calls, caller, item, request, params.approved)
+        return str(caller.format_item_name(item))
+
+    async def set_run_together(self, caller: Caller, params: types.Together) -> str:
+        """Record whether the issues of a plan run together, and return the plan's name. Only the terminal may
+        call this.
+        """
+        plan = caller.resolve_item(params.plan)
+        await requesting.set_run_together(
+            self._calls, caller, plan, DASHBOARD_OPERATOR, params.together
+        )
+        return str(caller.format_item_name(plan))
+
+    async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
+        """Start or resume an attempt in the caller's slot and return its job, or say why there is no work."""
+        slot = await _build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
+        return await self._starter.wait_for_job(slot, params)
+
+    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.Preview:
+        """Return the jobs that a runner would start, each with the context that its agent would get. Nothing
+        is started.
+        """
+        caller = await _build_agent_caller_for_dry_run(caller, params.profile)
+        await self._stale_work.wait_until_fresh(
+            partial(self._starter.find_staleness, caller, params)
+        )
+        preview = await self._starter.preview_jobs(caller, params)
+        contexts = [
+            {
+                **await self._build_issue_context(
+                    _build_issue_scoped_caller(caller, job),
+                    Context(job.item, types.MAX_CONTEXT_CHARS),
+                )
+            }
+            for job in preview.jobs
+        ]
+        return types.Preview(preview.jobs, preview.message, tuple(contexts))
+
+    async def list_runs(self, caller: Caller, params: types.List) -> types.Listing:
+        return listing.build_listing(caller, params, self._starter.declared_limits)
+
+    async def list_sibling_repositories(
+        self, caller: Caller, params: types.ListSiblings
+    ) -> types.Siblings:
+        return await list_siblings(
+            await _build_agent_caller_for_dry_run(caller, params.profile), params
+        )
+
+    async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
+        """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it
+        must stop.
+        """
+        caller = await _build_agent_caller(caller, params.profile)
+        token = Index(params.token)
+        profile = caller.holder.agent
+        time = round(params.seconds * 1000)
+        if booking := find_booking(profile, token, caller.state):
+            call = BeatCalled(
+                booking.item, profile, token, time, convert_dollars_to_cost(params.dollars)
+            )
+            new_booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
+            self._broadcast_report(
+                Report(
+                    item=booking.item,
+                    token=token,
+                    time=new_booking.time,
+                    cost=new_booking.cost,
+                    output=params.output,
+                    fingerprints=params.fingerprints,
+                )
+            )
+            if _should_log_heartbeat(booking, new_booking) and not _find_interruption(
+                caller, booking
+            ):
+                await self._calls.submit_and_await_decision(call)
+            if not params.text_digest:
+                # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
+                await self._stale_work.wait_until_fresh(
+                    partial(self._stale_work.check_item, caller, booking.item)
+                )
+            external_stop = await self._find_stop_for_competing_pull(caller, booking)
+            staleness = self._stale_work.check_item(caller, booking.item)
+            digest = "" if staleness else params.text_digest
+            change_stop = await self._starter.issue_changes.find_stop_for_change(
+                caller, booking, digest
+            )
+            # The machine may have slept while GitHub was asked.
+            staleness = staleness or self._stale_work.check_item(caller, booking.item)
+            booking = find_booking(profile, token, caller.state)
+        account = build_budget(profile, caller.state, caller.ports.now()).account
+        slots = dict(account.chosen).get("slots")
+        if booking is None:
+            return types.BeatResult(
+                slots=slots, stop=AttemptEnding.STOPPED, message="the attempt has ended"
+            )
+        booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
+        seconds_left = compute_remaining(booking.most_time, booking.time, 1000)
+        dollars_left = compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
+        external_stop = external_stop or _find_stop_for_pending_merge(caller, booking)
+        stop, message = (
+            _find_interruption(caller, booking) or external_stop or change_stop or (None, "")
+        )
+        if stop is None and 0 in (seconds_left, dollars_left):
+            stop = AttemptEnding.LIMIT
+            message = f"its {'time' if seconds_left == 0 else 'money'} is used up"
+        if (
+            staleness
+            and staleness.is_lasting
+            and params.text_digest
+            and stop in (None, AttemptEnding.LIMIT)
+        ):
+            stop = AttemptEnding.PUSH_FAILED
+            message = staleness.message.rstrip(".")
+        return types.BeatResult(
+            slots=slots,
+            stop=stop,
+            message=message,
+            seconds_left=seconds_left,
+            dollars_left=dollars_left,
+            stale=_explain_publishing_delay(caller, booking, staleness),
+        )
+
+    async def _find_stop_for_competing_pull(
+        self, caller: Caller, booking: Booking
+    ) -> tuple[AttemptEnding, str] | None:
+        """Return an ending and a message if somebody else has meanwhile opened a pull request for the
+        attempt's issue.
+        """
+        item = booking.item
+        pull = find_closing_pull(booking.item, caller.state)
+        if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
+            return None
+        if caller.build_work_model().get_status(item) is not Status.IN_REVIEW:
+            return None  # An outsider's pull request that is idle does not count.
+        with suppress(Outage):  # The next heartbeat asks again.
+            if pull.id.repo != item.repo or not is_runner_branch(
+                await fetch_pull_branch(caller, pull.id), item, caller.state
+            ):
+                return AttemptEnding.STOPPED, "somebody else's pull request closes the issue"
+            self._own_pulls.append((item, pull.id))
+        return None
+
+    async def end_attempt(self, caller: Caller, params: types.End) -> types.EndResult:
+        """Record the end of an attempt, and tell the runner whether the issue is in review, released or left
+        to a person.
+        """
+        caller = await _build_agent_caller(caller, params.profile)
+        ending = params.ending
+        if (ending is AttemptEnding.PULL_REQUEST) and params.pull_request is None:
+            raise UserMistake("nothing was done: give the number of the pull request")
+        profile = caller.holder.agent
+        if (booking := find_booking(profile, Index(params.token), caller.state)) is None:
+            await self._record_late_cost(caller, params)
+            return types.EndResult("The attempt had ended already.")
+        item = booking.item
+        if ending not in (AttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
+            stop = _find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
+                caller, booking
+            )
+            ending = stop[0] if stop else ending
+        call = EndCalled(
+            item=item,
+            profile=profile,
+            token=booking.token,
+            ending=ending,
+            time=round(params.seconds * 1000),
+            cost=convert_dollars_to_cost(params.dollars),
+            pull=IssueId(item.repo, params.pull_request) if params.pull_request else None,
+            broke_off=params.broke_off,
+            given_back=_find_attempts_by_token(caller, params.give_back),
+        )
+        call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
+        self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
+        need = rules.find_need_after_attempt(
+            rules.build_attempt_ended(call, booking), booking, caller.state, caller.ports.now()
+        )
+        texts = build_question_texts(self._calls, caller, item, need)
+        await self._calls.submit_and_await_decision(
+            replace(call, need=need, question=texts[0].id if texts else None),
+            *texts,
+            *delivered_texts,
+        )
+        if need and find_intervention_reason(item, caller.state):
+            return types.EndResult(f"It waits for a person: {HOLD_REASON_TEXTS[need]}.", asked=True)
+        return types.EndResult(
+            "It is in review." if ending is AttemptEnding.PULL_REQUEST else "It is given back."
+        )
+
+    def _add_delivery(
+        self, caller: Caller, call: EndCalled, booking: Booking, delivered: types.Delivered | None
+    ) -> tuple[EndCalled, list[Text]]:
+        """Return ``call`` extended by what the runner pushed, and the texts that must be stored with it.
+
+        These texts are erased together with the issue.
+        """
+        if delivered is None or call.pull is None or call.ending is not AttemptEnding.PULL_REQUEST:
+            return call, []
+        summary, tests = (
+            self._calls.build_text(words, call.item) if words else None
+            for words in (delivered.summary, "\n".join(delivered.tests))
+        )
+        delivery = Delivery(
+            call.pull,
+            delivered.commit,
+            summary.id if summary else None,
+            tests.id if tests else None,
+            is_repair=booking.turn,
+            broke_off=call.broke_off,
+        )
+        # The name of any other branch has words of the issue's title, which must stay erasable.
+        branch = delivered.branch if call.item in JOINT_RUN_MEMBERS.of(caller.state) else ""
+        texts = [text for text in (summary, tests) if text]
+        return replace(call, delivery=delivery, branch=branch), texts
+
+    async def record_base_result(self, caller: Caller, params: types.BaseReport) -> bool:
+        """Record whether the base branch of a repository in backoff passed, and return whether the backoff
+        still applies.
+        """
+        caller = await _build_agent_caller(caller, params.profile)
+        repo = await caller.access.resolve_repository(caller.grant, params.repository)
+        failure = AttemptEnding(params.failure) if params.failure else None
+        await self._calls.submit_and_await_decision(
+            BaseCalled(caller.holder.agent, params.runner, repo, failure)
+        )
+        budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
+        return budget.find_backoff(params.runner, repo) is not None
+
+    async def _record_late_cost(self, caller: Caller, params: types.End) -> None:
+        """Record the cost that a runner reports for an attempt that has already ended.
+
+        A runner that was believed to be gone may come back, as a laptop does after sleep.
+        """
+        profile = caller.holder.agent
+        token = Index(params.token)
+        runs = AGENT_RUNS.of(caller.state).items()
+        if item := next((item for item, run in runs if find_attempt(run, profile, token)), None):
+            call = EndCalled(
+                item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars)
+            )
+            if rules.decide_late_charge(call, caller.state):
+                await self._calls.submit_and_await_decision(call)
+
+    async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
+        """Change the limits of a profile, or pause or resume it, and return its updated row."""
+        by_agent = caller.grant != OPERATOR_GRANT
+        profile = (
+            caller.holder.agent if by_agent else _require_registered_profile(caller, params.profile)
+        )
+        call = LimitsCalled(
+            profile,
+            convert_limits_to_settings(params.limits),
+            params.unset,
+            params.paused,
+            by_agent,
+        )
+        if not rules.decide_limits_change(call, caller.state, caller.ports.now()):
+            raise UserMistake(
+                "an agent's token can only lower limits and pause: "
+                "raise a limit or end a person's pause on the machine of ecos"
+            )
+        await self._calls.submit_and_await_decision(call)
+        return listing.build_profile_row(
+            caller, profile, self._starter.declared_limits.get(profile)
+        )
+
+
+def _find_attempts_by_token(
+    caller: Caller, tokens: tuple[int, ...]
+) -> tuple[tuple[IssueId, Index], ...]:
+    """Return the issue and the token of each of the caller's attempts that has one of ``tokens``."""
+    runs = AGENT_RUNS.of(caller.state).items() if tokens else ()
+    attempts = (
+        (item, attempt.token)
+        for item, run in runs
+        for attempt in run.attempts
+        if attempt.token in tokens and attempt.profile == caller.holder.agent
+    )
+    return tuple(sorted(attempts))
+
+
+def _validate_profile_name(profile: str) -> str:
+    if not AGENT_NAME_PATTERN.fullmatch(profile):
+        raise UserMistake(
+            f"{quote_for_error(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
+        )
+    return profile
+
+
+def _require_registered_profile(caller: Caller, profile: str) -> str:
+    if find_agent_by_name(profile, caller.state) is None:
+        raise UserMistake(
+            f"there is no agent {quote_for_error(profile)}; `ecos run --agent NAME` adds one"
+        )
+    return profile
+
+
+async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> Caller:
+    """Return a caller with the rights of the profile's agent, in the given slot.
+
+    The terminal also acts as the profile's agent, so that the rules for agents apply to it.
+    """
+    is_terminal = caller.grant == OPERATOR_GRANT
+    name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
+    agent = await build_caller(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+    return replace_fields(agent, for_terminal=is_terminal)
+
+
+async def _build_agent_caller_for_dry_run(caller: Caller, profile: str) -> Caller:
+    """Return a caller like ``_build_agent_caller`` does, but also accept a profile that is not registered.
+
+    This is for the operations that a dry run calls too, since a dry run does not register its profile.
+    """
+    if caller.grant == OPERATOR_GRANT and find_agent_by_name(profile, caller.state) is None:
+        return replace_fields(
+            caller, holder=Holder(_validate_profile_name(profile)), for_terminal=True
+        )
+    return await _build_agent_caller(caller, profile)
+
+
+def _build_issue_scoped_caller(caller: Caller, job: types.Job) -> Caller:
+    """Return a caller with the rights that the token for the job's issue would give.
+
+    The agent need not be registered yet.
+    """
+    item = caller.resolve_item(job.item)
+    state = caller.state
+    sees = frozenset(repo for repo in caller.sees if may_readers_know(state, repo, item.repo))
+    grant = Grant(caller.holder.agent, agent=True, only=item)
+    return replace_fields(caller, grant=grant, sees=sees, works=caller.works & sees)
+
+
+def _should_log_heartbeat(old: Booking, new: Booking) -> bool:
+    """Return whether a heartbeat must be written to the log.
+
+    It must if it is needed to renew the claim, or if a runner that is killed would otherwise be charged too
+    little.
+    """
+    cost_increase = (new.cost or 0) - (old.cost or 0)
+    return (
+        not 0 <= new.seen - old.seen < rules.compute_heartbeat_interval(old)
+        or (new.most_time, new.most_cost) != (old.most_time, old.most_cost)
+        or (bool(new.time), new.cost is None) != (bool(old.time), old.cost is None)
+        or (new.most_cost is not None and cost_increase * COST_STEPS_PER_ALLOWANCE > new.most_cost)
+    )
+
+
+def _find_interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
+    """Return an ending and a message if the attempt cannot go on for a reason that is not its agent's failure."""
+    item = booking.item
+    state = caller.state
+    if is_standing_back(state):
+        return AttemptEnding.STOPPED, "another installation of ecos goes on"
+    if item.repo not in caller.works or not is_workable(item, state):
+        return AttemptEnding.STOPPED, "the issue is closed or gone"
+    if find_intervention_reason(item, state) is InterventionReason.STOPPED:
+        return AttemptEnding.STOPPED, "a person stopped it"
+    questions = QUESTIONS.of(state).get(item)
+    work = caller.build_work_model()
+    if questions and not questions[-1].settled:
+        return AttemptEnding.ASKED, "it asked a person"
+    if work.get_status(item) is Status.ON_HOLD:
+        return AttemptEnding.STOPPED, "the issue is on hold"
+    if work.get_status(item) is Status.BLOCKED:
+        return AttemptEnding.BLOCKED, "the issue is blocked"
+    member = JOINT_RUN_MEMBERS.of(state).get(item)
+    if member and find_closed_pull(member.plan, item.repo, state):
+        return AttemptEnding.STOPPED, "the pull request of its plan was closed"
+    if rules.find_booking_claim(booking, state) is None:
+        return AttemptEnding.STOPPED, "its claim has ended"
+    if build_budget(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
+        return AttemptEnding.STOPPED, "the profile is paused"
+    return None
+
+
+def _find_stop_for_pending_merge(
+    caller: Caller, booking: Booking
+) -> tuple[AttemptEnding, str] | None:
+    """Return an ending and a message if the attempt would push to a pull request that waits to be merged.
+
+    An attempt in a joint run is not stopped: it waits instead.
+    """
+    is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
+    if is_joint or not would_push_to_held_pull(
+        booking.item, caller.state, caller.build_work_model()
+    ):
+        return None
+    return AttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
+
+
+def _explain_publishing_delay(caller: Caller, booking: Booking, staleness: Staleness | None) -> str:
+    """Return why the attempt must not publish anything for now, or an empty string if it may publish."""
+    if staleness and not staleness.is_lasting:
+        return staleness.message
+    return (
+        WAITS_TO_MERGE_MESSAGE
+        if would_push_to_held_pull(booking.item, caller.state, caller.build_work_model())
+        else ""
+    )

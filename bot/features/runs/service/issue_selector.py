@@ -1,0 +1,366 @@
+"""Selects the issue that a runner's slot works on next, or explains why there is none."""
+
+from collections import Counter
+from collections.abc import Collection, Sequence
+from functools import cache, cached_property
+
+from bot.api.caller import Caller
+from bot.features.claims.barriers import (
+    RunnerBarrierChecker,
+    collect_required_skills,
+    collect_roster_skills,
+)
+from bot.features.claims.tools.backlog import Backlog
+from bot.features.claims.tools.repairs import find_repairable_pull
+from bot.features.claims.tools.screening import HIDDEN_RIGHTS_TEXT
+from bot.features.runs import arguments as types
+from bot.features.runs.joint_rules import Wait, map_needed_repositories, needs_new_pull
+from bot.features.runs.limits import (
+    ProfileBudget,
+    StartObstacle,
+    build_budget,
+    list_running_bookings,
+)
+from bot.features.runs.service.joint_selection import JointRunLookup, build_preview_state
+from bot.features.runs.service.merge_hold import would_push_to_held_pull
+from bot.features.runs.service.units import convert_limits_to_settings
+from bot.frozen import replace
+from bot.messaging.events.formats import format_timestamp
+from bot.record.clients import MACHINE_FAULTS, AttemptEnding
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    AgentAttempt,
+    InterventionReason,
+    find_intervention_reason,
+)
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.joint_runs import list_run_members
+from bot.state.feature_tables.repairs import Flaw, list_flaw_names
+from bot.text.skills import hash_label
+from bot.vocabulary import Instant, IssueId, RepoId
+from bot.work.graph import find_reachable
+from bot.work.ranking import ItemFilter
+from bot.work.reasons import Status
+from bot.work.status import Work
+
+SKIP_REASON_TEXTS = {
+    "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
+    "no-label": "without the label {label}",
+    "unapproved": "filed by an agent (`/ecos approve-text` vouches for one)",
+    "unreadable": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
+    "hidden": HIDDEN_RIGHTS_TEXT,
+    "no-skill": "in need of other skills",
+    "stopped": "stopped (`/ecos release` ends that)",
+    "elsewhere": "with a pull request in another repository",
+    "merging": "with a pull request that waits to be merged",
+    "running": "still running",
+    "joint": "in a plan that runs together, which needs a newer runner",
+    "later-tests": "to be tested again once the other issues have joined",
+    Wait.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
+    "(merge the open ones)",
+    Wait.CLOSED_PULL: "held since the plan's pull request was closed (reopen it, or answer the question)",
+    StartObstacle.BACKOFF: "in a repository where this machine just failed "
+    "(next try at {retry}; `ecos run resume {profile}` tries now)",
+    StartObstacle.BASE: "in a repository whose base branch fails its set-up or tests "
+    "(they run again after each new commit; `ecos run ISSUE` starts the fix)",
+    StartObstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
+    StartObstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
+}
+"""For each reason to skip an issue, the words that follow the number of such issues in a message."""
+_PAUSE_MESSAGES = {
+    AttemptEnding.AGENT_FAILED: "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key.",
+    AttemptEnding.SIGN_IN: "{name} is not signed in. Sign it in.",
+    AttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
+    AttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
+}
+
+
+class IssueSelector:
+    """Selects the next issue for a runner's request for work, or explains why no issue can start.
+
+    A selector is valid for one state only, so use it before the next ``await``.
+    """
+
+    def __init__(
+        self, caller: Caller, params: types.Next, backlog: Backlog, *, is_preview: bool = False
+    ) -> None:
+        self.presumed_outsiders = dict[RepoId, Actor]()
+        """For each repository, an author whom :meth:`explain_no_work` assumed to have no rights."""
+        self._caller = caller
+        self._runner = params.runner
+        self._backlog = backlog
+        self._state = caller.state
+        self._can_join = params.can_join or is_preview
+        self._running_issues = {booking.item for booking in list_running_bookings(self._state)}
+        self._find_cached_repository_obstacle = cache(self._find_repository_obstacle)
+        self.plan = caller.resolve_item(params.plan) if params.plan else None
+        self.issue = caller.resolve_item(params.issue) if params.issue else None
+        work = backlog.get_work_view(caller)
+        if is_preview and params.together is not None:
+            work = Work(build_preview_state(caller, params), work.sees, caller.ports.now())
+        self.joint_runs = JointRunLookup(work)
+        repos = None if caller.works == caller.sees else caller.works
+        self._selection = ItemFilter(repos, only=self.issue)
+        self.skills = tuple(sorted(map(hash_label, params.skills)))
+        self._known_skills = {*collect_roster_skills(self._state), *self.skills}
+        granted_skills = self.skills if caller.for_terminal else ()
+        issue_to_request = self.issue if is_preview and caller.for_terminal else None
+        self._barriers = RunnerBarrierChecker(
+            caller.holder, self._state, granted_skills, issue_to_request
+        )
+        self._find_barrier = backlog.screening.build_barrier_finder(caller, self._barriers)
+        self.declared_limits = convert_limits_to_settings(params.limits)
+        self.budget = build_budget(
+            caller.holder.agent, self._state, caller.ports.now(), self.declared_limits
+        )
+        self.closed_pull_count = (
+            _count_closed_pulls(self.budget) if "open_pull_requests" in self.budget.limits else 0
+        )
+
+    def find_best_issue(self, tried: Collection[IssueId]) -> IssueId | None:
+        """Return the issue to start next, other than those in ``tried``, or None if no issue can start.
+
+        An issue whose last attempts showed a fault comes last, since the issue itself may be the cause.
+        """
+        if self.budget.find_runner_obstacle(self._runner):
+            return None
+        faulty_issues: dict[IssueId, Instant] = {}
+        runs = AGENT_RUNS.of(self._state)
+
+        def should_skip(item: IssueId) -> bool:
+            if item in tried or self.find_skip_reason(item):
+                return True
+            last_attempts = runs[item].attempts[-2:] if item in runs else ()
+            if self._has_shown_fault(last_attempts) and not self._find_barrier(item):
+                faulty_issues[item] = last_attempts[-1].began
+            return item in faulty_issues
+
+        selection = replace(self._selection, unblocked=tuple(self._startable_blocked_issues))
+        best = self._backlog.find_best_issue(
+            self._caller, self.plan, selection, should_skip, self._barriers
+        )
+        return (
+            best.item if best else min(faulty_issues, key=faulty_issues.__getitem__, default=None)
+        )
+
+    def _has_shown_fault(self, last_two: Sequence[AgentAttempt]) -> bool:
+        """Return whether an issue's last attempt hit a fault of the paused profile, or its last two a fault
+        of the machine.
+        """
+        if (
+            self.budget.account.pause
+            and last_two
+            and last_two[-1].ending is AttemptEnding.AGENT_FAILED
+        ):
+            return True
+        return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
+
+    def _find_repository_obstacle(self, repo: RepoId, has_pull: bool) -> StartObstacle | None:
+        return self.budget.find_repository_obstacle(
+            repo, None if has_pull else self.closed_pull_count
+        )
+
+    @cached_property
+    def _startable_blocked_issues(self) -> list[IssueId]:
+        """The selected issues that are blocked for everybody else, but may begin in their joint run."""
+        if not self.joint_runs.startable_blocked_issues:
+            return []
+        selected_issues = self._backlog.sort_items(self._caller, self.plan, self._selection).others
+        return [
+            issue for issue in self.joint_runs.startable_blocked_issues if issue in selected_issues
+        ]
+
+    def _should_delay_retest(self, item: IssueId, plan: IssueId) -> bool:
+        """Return whether the repair of ``item`` would only run the tests again, while more commits are about
+        to come.
+        """
+        state = self._state
+        pull = find_repairable_pull(self._caller, item)
+        if pull is None or list_flaw_names(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
+            return False
+        graph = map_needed_repositories(plan, state)
+        repos = {item.repo, *find_reachable(item.repo, graph.__getitem__)}
+        running = self._running_issues.intersection(list_run_members(plan, state))
+        if any(issue.repo in repos for issue in running):
+            return True
+        ready = self._backlog.sort_items(self._caller, self.plan, self._selection).ready
+        earlier_repairs = (issue for issue in self._issues_to_repair if issue.repo != item.repo)
+        return any(
+            not self._find_barrier(issue) and not self.find_skip_reason(issue)
+            for issue in (
+                *(rank.item for rank in ready),
+                *self._startable_blocked_issues,
+                *earlier_repairs,
+            )
+            if issue.repo in repos and self.joint_runs.find_plan(issue) == plan
+        )
+
+    @cached_property
+    def _issues_to_repair(self) -> list[IssueId]:
+        return self._backlog.list_repair_issues(self._caller, self.plan, self._selection)
+
+    def find_skip_reason(self, item: IssueId) -> str | None:
+        """Return the reason why this slot cannot start ``item`` now, or None if it can.
+
+        When a limit is reached, this is called for every ready issue. So the limits are checked first, and
+        only once for each repository.
+        """
+        state = self._state
+        is_repair = item in self._issues_to_repair
+        plan = self.joint_runs.find_plan(item)
+        if plan and not self._can_join:
+            return "joint"
+        if obstacle := self._find_cached_repository_obstacle(
+            item.repo, is_repair or not needs_new_pull(item, plan, state)
+        ):
+            return obstacle
+        if plan and not is_repair and (joint_wait := self.joint_runs.find_wait_reason(item)):
+            return joint_wait
+        if plan and is_repair and self._should_delay_retest(item, plan):
+            return "later-tests"
+        if issue_obstacle := self.budget.find_issue_obstacle(
+            self._runner, item, is_named=item == self.issue
+        ):
+            return issue_obstacle
+        if find_intervention_reason(item, state):
+            return "stopped"
+        if item in self._running_issues:
+            return "running"
+        if would_push_to_held_pull(item, state, self._backlog.get_work_view(self._caller)):
+            return "merging"
+        if (
+            is_repair
+            and (pull := find_repairable_pull(self._caller, item))
+            and pull.repo != item.repo
+        ):
+            return "elsewhere"
+        if self._backlog.screening.is_known_untrusted(self._caller, item, trust_agents=False):
+            return "unvouched"
+        required = collect_required_skills(item, self._known_skills, state) if self.skills else None
+        return "no-skill" if required and required.isdisjoint(self.skills) else None
+
+    def _find_reason_to_report(self, item: IssueId) -> str:
+        """Return the barrier or skip reason of ``item`` for a message, and note an author who seems to have
+        no rights.
+        """
+        reason = self._find_barrier(item) or self.find_skip_reason(item) or ""
+        if reason not in ("unvouched", "unreadable"):
+            return reason
+        if (author := self._state.items[item].author).login and not author.bot:
+            self.presumed_outsiders[item.repo] = author
+        return (
+            "hidden"
+            if self._backlog.screening.are_rights_hidden(self._caller, item.repo)
+            else reason
+        )
+
+    def _format_next_retry_time(self, repos: Collection[RepoId | None]) -> str:
+        """Return the time at which the runner's first backoff in ``repos`` ends, as text, or an empty string
+        if it has none.
+        """
+        own_backoffs = (
+            backoff for backoff in self.budget.account.backoffs if backoff.runner == self._runner
+        )
+        end_times = [
+            backoff.until
+            for backoff in own_backoffs
+            if backoff.repo in repos and self.budget.now < backoff.until
+        ]
+        return f"{format_timestamp(min(end_times))[:19]}Z" if end_times else ""
+
+    def explain_no_work(self) -> tuple[str, str]:
+        """Return a reason code and a message that explain why no issue can start."""
+        caller = self._caller
+        backlog = self._backlog
+        if obstacle := self.budget.find_runner_obstacle(self._runner):
+            return obstacle.value, _explain_obstacle(
+                obstacle, self.budget, self._format_next_retry_time({None})
+            )
+        sorted_items = backlog.sort_items(caller, self.plan, self._selection)
+        items = (
+            *self._issues_to_repair,
+            *(rank.item for rank in sorted_items.ready),
+            *self._startable_blocked_issues,
+        )
+        reasons = Counter(
+            SKIP_REASON_TEXTS.get(self._find_reason_to_report(item)) for item in items
+        )
+        if any(self.find_skip_reason(item) is StartObstacle.PAUSED for item in items):
+            return StartObstacle.PAUSED.value, _explain_obstacle(
+                StartObstacle.PAUSED, self.budget, ""
+            )
+        on_hold = sorted_items.list_with_status(Status.ON_HOLD)
+        stopped_count = sum(
+            find_intervention_reason(item, self._state) is InterventionReason.STOPPED
+            for item in on_hold
+        )
+        reasons += Counter({SKIP_REASON_TEXTS["stopped"]: stopped_count})
+        counts = sorted_items.count_by_status() | {"on_hold": len(on_hold) - stopped_count}
+        counts["blocked"] -= len(self._startable_blocked_issues)
+        placeholders = {
+            "label": self._state.policy.agent_rules.label,
+            "profile": self.budget.profile,
+        }
+        placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
+        parts = [
+            f"{count} {text.format_map(placeholders)}" for text, count in reasons.items() if text
+        ]
+        parts += [
+            f"{counts[key]} {words}"
+            for key, words in (
+                ("taken", "in progress or in review"),
+                ("blocked", "blocked"),
+                ("on_hold", "on hold"),
+            )
+            if counts.get(key)
+        ]
+        fallback_text = "the plan has no open work" if self.plan else "no issue is open"
+        if self.issue:
+            fallback_text = (
+                f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
+            )
+        has_backoff = (
+            SKIP_REASON_TEXTS[StartObstacle.BACKOFF] in reasons
+            or SKIP_REASON_TEXTS[StartObstacle.BASE] in reasons
+        )
+        reason = StartObstacle.BACKOFF.value if has_backoff else "nothing-ready"
+        return reason, f"Nothing can start: {', '.join(parts) or fallback_text}."
+
+
+def _count_closed_pulls(budget: ProfileBudget) -> int:
+    """Return how many of the pull requests that the profile ever opened are no longer open.
+
+    A pull request that ecos has not seen yet counts as open while its issue is claimed.
+    """
+    state = budget.state
+    still_open = set[IssueId]()
+    for item, run in AGENT_RUNS.of(state).items():
+        if run.pull and run.attempts[-1].profile == budget.profile:
+            pull = state.items.get(run.pull)
+            is_open = pull.is_open_pull if pull else item in CLAIMS.of(state)
+            if is_open:
+                still_open.add(run.pull)
+    return budget.account.opened - len(still_open)
+
+
+def _explain_obstacle(obstacle: StartObstacle, budget: ProfileBudget, retry_time: str) -> str:
+    """Return the message that tells the operator why a profile starts nothing, and what to do about it."""
+    name = budget.profile
+    pause = budget.pause
+    if obstacle is not StartObstacle.PAUSED:
+        pause = None
+    if pause and pause.cause and pause.until:
+        cause = _PAUSE_MESSAGES[pause.cause].format(name=name)
+        return f"{cause} The next try is at {format_timestamp(pause.until)[:19]}Z; `ecos run resume {name}` tries now."
+    if pause and budget.account.pause != pause:
+        return f"{name} has the capacity 0 in the roster: see `ecos team`."
+    if pause:
+        return f"{name} is paused. `ecos run resume {name}` ends the pause."
+    if obstacle is StartObstacle.BACKOFF:
+        return (
+            f"The program of {name} did not start (next try at {retry_time}). "
+            f"Install it, then run `ecos run resume {name}`."
+        )
+    reserved = ", with what running attempts may still use" if budget.account.running else ""
+    return f"{name} is at its limit {obstacle.value} for today (UTC){reserved}. `ecos run set` changes it."

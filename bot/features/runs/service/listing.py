@@ -1,0 +1,119 @@
+"""Implements ``runs.list``, which lists the profiles with their limits and use, and the agent runs of open issues."""
+
+from collections.abc import Mapping
+
+from bot.api.caller import Caller
+from bot.errors import UserMistake
+from bot.features.runs import arguments as types
+from bot.features.runs.limits import build_budget
+from bot.features.runs.service.units import convert_settings_to_limits
+from bot.messaging.events.formats import format_timestamp
+from bot.messaging.tokens import OPERATOR_GRANT
+from bot.record.clients import AttemptEnding
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    MICROS_PER_DOLLAR,
+    PROFILE_ACCOUNTS,
+    LimitSettings,
+    Run,
+    find_booking,
+    find_intervention_reason,
+    get_usage_today,
+)
+from bot.vocabulary import IssueId
+from bot.work.status import is_workable
+
+_ENDINGS_FOR_OLDER_RUNNERS = {
+    AttemptEnding.REFUSED: AttemptEnding.TESTS_FAILED,
+    AttemptEnding.SIGNING: AttemptEnding.PUSH_FAILED,
+    AttemptEnding.AGENT_FAILED: AttemptEnding.CRASHED,
+    AttemptEnding.BASE_FAILED: AttemptEnding.TESTS_FAILED,
+}
+"""For each newer ending, the most similar ending that older runners know.
+
+Older runners cannot read a listing that has an ending that they do not know.
+"""
+
+
+def build_listing(
+    caller: Caller, params: types.List, declared: Mapping[str, LimitSettings]
+) -> types.Listing:
+    """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
+
+    An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
+    profile.
+    """
+    state = caller.state
+    agent_runs = AGENT_RUNS.of(caller.state)
+    profile_names = (
+        sorted({*PROFILE_ACCOUNTS.of(state), *declared})
+        if caller.grant == OPERATOR_GRANT
+        else [caller.holder.agent]
+    )
+    run_rows = (
+        _build_run_row(caller, item, run)
+        for item in sorted(item for item in agent_runs if is_workable(item, state))
+        if item.repo in caller.sees and (run := agent_runs[item])
+        if (
+            run.attempts[-1].profile in profile_names
+            if run.attempts
+            else find_intervention_reason(item, state)
+        )
+    )
+    ended_workspaces = (name for name in params.workspaces if _has_issue_ended(caller, name))
+    profile_rows = tuple(
+        build_profile_row(caller, name, declared.get(name)) for name in profile_names
+    )
+    return types.Listing(profile_rows, (*run_rows,), (*ended_workspaces,))
+
+
+def _has_issue_ended(caller: Caller, name: str) -> bool:
+    try:
+        return not is_workable(caller.resolve_item(name), caller.state)
+    except UserMistake:  # deleted or hidden
+        return True
+
+
+def build_profile_row(
+    caller: Caller, name: str, declared: LimitSettings | None
+) -> types.ProfileRow:
+    budget = build_budget(name, caller.state, caller.ports.now(), declared)
+    pause = budget.pause
+    running = budget.account.running
+    today = get_usage_today(budget.account, budget.now)
+    return types.ProfileRow(
+        name=name,
+        limits=convert_settings_to_limits(budget.limits),
+        running=len(running),
+        paused=str(pause.cause or "paused") if pause else None,
+        paused_until=format_timestamp(pause.until) if pause and pause.until else None,
+        attempts=today.attempts + len(running),
+        seconds=(today.time + sum(booking.time for booking in running)) / 1000,
+        dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / MICROS_PER_DOLLAR,
+    )
+
+
+def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
+    last_attempt = run.attempts[-1] if run.attempts else None
+    need = find_intervention_reason(item, caller.state)
+    booking = (
+        find_booking(last_attempt.profile, last_attempt.token, caller.state)
+        if last_attempt
+        else None
+    )
+    total = run.total + booking.usage if booking else run.total
+    visible_pull = run.pull if run.pull and run.pull.repo in caller.sees else None
+    ending = last_attempt.ending if last_attempt else None
+    return types.RunRow(
+        item=str(caller.format_item_name(item)),
+        profile=last_attempt.profile if last_attempt else "",
+        slot=booking.slot if booking else None,
+        attempts=total.attempts,
+        turns=total.turns,
+        seconds=total.time / 1000,
+        dollars=total.cost / MICROS_PER_DOLLAR,
+        ending=_ENDINGS_FOR_OLDER_RUNNERS.get(ending, ending) if ending else None,
+        exact_ending=ending.value if ending else None,
+        needs=need.value if need else None,
+        pull_request=str(caller.format_item_name(visible_pull)) if visible_pull else None,
+    )

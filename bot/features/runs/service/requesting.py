@@ -1,0 +1,113 @@
+"""Shows the operator what an issue or a plan lacks before it can run, and records the request to run it.
+
+The terminal and the dashboard share this code.
+"""
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.errors import UserMistake
+from bot.features.runs import arguments as types
+from bot.features.runs.joint_facts import TogetherCalled
+from bot.features.runs.requests import RunCalled, ShownText
+from bot.features.runs.service.issue_text import hash_stored_issue_text, is_text_trusted
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
+from bot.vocabulary import IssueId
+from bot.work.joint import map_issues_to_joint_plans
+from bot.work.plan import find_contained_work
+from bot.work.status import Work, is_workable
+
+
+class TextNotApproved(UserMistake):
+    """Nobody with rights wrote the issue, and the operator has not approved its present text."""
+
+
+class RunsWithOtherPlan(UserMistake):
+    """An issue already belongs to the joint run of another plan. An issue can be in only one joint run."""
+
+
+def is_plan(item: IssueId, work: Work) -> bool:
+    return item in work.masters or bool(work.find_parts(item))
+
+
+def list_issues_to_run(item: IssueId, work: Work) -> list[IssueId]:
+    """Return the open issues of the plan ``item`` that have no open parts, or just ``item`` if it is not a plan."""
+    items = find_contained_work(item, work) if is_plan(item, work) else (item,)
+    return [
+        issue
+        for issue in items
+        if is_workable(issue, work.state)
+        and issue not in work.masters
+        and not (issue != item and work.find_open_work(issue))
+    ]
+
+
+async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
+    """Describe ``item`` with the label or approval that it lacks before an agent may take it. Raises Outage."""
+    is_trusted = await is_text_trusted(caller, item)
+    # No await follows, so the text and its digest belong to the same version of the issue.
+    issue = caller.state.items.get(item)
+    if issue is None:
+        raise UserMistake(f"{caller.format_item_name(item)} is gone")
+    text_digest = hash_stored_issue_text(caller, item)
+    unapproved = None
+    if not is_trusted:
+        body = caller.get_stored_text(issue.body) or ""
+        unapproved = types.UnapprovedText(issue.author.login, body, text_digest)
+    return types.Candidate(
+        item=str(caller.format_item_name(item)),
+        title=caller.get_stored_text(issue.title) or "",
+        text_digest=text_digest,
+        lacks_label=lacks_required_label(item, caller.state),
+        unapproved=unapproved,
+    )
+
+
+async def request_run(
+    calls: Calls, caller: Caller, item: IssueId, request: RunRequest, approved_digest: str = ""
+) -> None:
+    """Record the operator's request that an agent works on ``item``.
+
+    ``approved_digest`` is the digest of the text that the operator has read. Raises UserMistake or Outage.
+    """
+    no_work_error = UserMistake(
+        f"{caller.format_item_name(item)} is closed, or is no work for an agent"
+    )
+    not_approved_error = TextNotApproved(
+        f"the text of {caller.format_item_name(item)} is not approved as it is now: read it again"
+    )
+    if not is_workable(item, caller.state):
+        raise no_work_error
+    shown_text = None
+    if unapproved := (await describe_candidate(caller, item)).unapproved:
+        if not approved_digest or approved_digest != unapproved.digest:
+            raise not_approved_error
+        issue = caller.state.items[item]
+        shown_text = ShownText(issue.title, issue.body)
+    _, refusals = await calls.submit_and_await_decision(RunCalled(item, request, shown_text))
+    if refusals:
+        raise not_approved_error if is_workable(item, caller.state) else no_work_error
+
+
+def validate_joint_run(caller: Caller, plan: IssueId) -> None:
+    """Raise UserMistake unless the issues of ``plan`` can run together."""
+    work = caller.build_work_model()
+    name = caller.format_item_name(plan)
+    if not is_workable(plan, caller.state) or not is_plan(plan, work):
+        raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
+    plans = map_issues_to_joint_plans(work)
+    for issue in list_issues_to_run(plan, work):
+        if (other_plan := plans.get(issue, plan)) != plan:
+            raise RunsWithOtherPlan(
+                f"{caller.format_item_name(issue)} already runs together with {caller.format_item_name(other_plan)}: "
+                f"end that first, with `ecos run {caller.format_item_name(other_plan)} --no-together`"
+            )
+
+
+async def set_run_together(
+    calls: Calls, caller: Caller, plan: IssueId, by: Actor, together: bool
+) -> None:
+    """Record whether the issues of ``plan`` run together. Raises UserMistake or Outage."""
+    if together:
+        validate_joint_run(caller, plan)
+    await calls.submit_and_await_decision(TogetherCalled(plan, by, together))

@@ -1,0 +1,574 @@
+"""Implements ``runs.next`` and ``runs.preview``: starts an attempt in a slot, resumes a running one, or waits."""
+
+import asyncio
+from collections import Counter
+from dataclasses import replace as replace_fields
+
+from msgspec.structs import replace as replace_struct
+
+from bot.api.caller import Caller, build_caller
+from bot.api.calls import Calls
+from bot.api.staleness import STALE_REASON
+from bot.errors import Outage, UserMistake
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.rules import find_status_refusal
+from bot.features.claims.tools.backlog import Backlog
+from bot.features.claims.tools.next_issue import RECHECK_INTERVAL_SECONDS
+from bot.features.claims.tools.repairs import find_repairable_pull
+from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
+from bot.features.runs import arguments as types
+from bot.features.runs.branches import is_runner_branch
+from bot.features.runs.facts import BeatCalled, StartCalled
+from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
+from bot.features.runs.rules import (
+    decide_attempt_start,
+    estimate_time_of_lost_attempt,
+    find_booking_claim,
+    prepare_run,
+)
+from bot.features.runs.service.issue_selector import IssueSelector
+from bot.features.runs.service.issue_text import (
+    IssueChangeDetector,
+    hash_stored_issue_text,
+    is_text_trusted,
+)
+from bot.features.runs.service.joint_selection import build_preview_state, describe_joint_run
+from bot.features.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch
+from bot.features.runs.service.requesting import validate_joint_run
+from bot.features.runs.service.units import compute_remaining, convert_limits_to_settings
+from bot.features.runs.texts import render_question
+from bot.features.runs.watcher import build_vanished_end_call
+from bot.frozen import replace
+from bot.messaging.tokens import GrantIndex, generate_token, hash_token
+from bot.orchestrator.runtime.freshness import Staleness
+from bot.record.clients import BASE_FAULTS
+from bot.record.kind import Fact
+from bot.record.text import Text
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    MICROS_PER_DOLLAR,
+    Booking,
+    InterventionReason,
+    LimitSettings,
+    get_profile_account,
+)
+from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
+from bot.state.fold.facts import apply_fact
+from bot.state.model import State
+from bot.state.repo_settings import resolve_settings
+from bot.state.visibility import may_readers_know
+from bot.vocabulary import Duration, Index, Instant, IssueId, Language
+from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
+
+MAX_DEPENDENCIES_PER_JOB = 20
+REPAIR_RETRY_DELAY = Duration(30_000)
+"""How long a repair is skipped after GitHub did not return its pull request."""
+
+
+def get_item_language(caller: Caller, item: IssueId) -> Language:
+    """Return the language that is configured for the repository of ``item``."""
+    return resolve_settings(caller.state, caller.state.repositories[item.repo].snapshot).language
+
+
+def build_question_texts(
+    calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
+) -> tuple[Text, ...]:
+    """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
+    return (
+        (calls.build_text(render_question(need, get_item_language(caller, item)), item),)
+        if need
+        else ()
+    )
+
+
+class AttemptStarter:
+    """Finds work for the slots of runners, and starts or resumes their attempts.
+
+    Each caller is a slot, which is an instance of the profile's agent.
+    """
+
+    def __init__(self, calls: Calls, backlog: Backlog, tokens: GrantIndex) -> None:
+        self._calls = calls
+        self._backlog = backlog
+        self._tokens = tokens
+        self.conflict_poller = ConflictPoller(calls)
+        self.issue_changes = IssueChangeDetector()
+        self._starts_in_progress = Counter[str]()
+        self.declared_limits: dict[str, LimitSettings] = {}
+        """For each profile, the limits of the runner that asked for work last. The log has only those of the
+        last start.
+        """
+        self._postponed_repairs: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
+        """For each profile and issue, until when the issue's repair is skipped, and why."""
+
+    def _build_selector(
+        self, caller: Caller, params: types.Next, *, is_preview: bool = False
+    ) -> IssueSelector:
+        return IssueSelector(caller, params, self._backlog, is_preview=is_preview)
+
+    async def _explain_no_work(
+        self, caller: Caller, params: types.Next, *, is_preview: bool = False
+    ) -> tuple[str, str]:
+        """Return a reason code and a message that explain why the slot gets no work."""
+        if is_standing_back(caller.state):
+            return "stands-back", f"No work is started: {STANDING_BACK_MESSAGE}."
+        selector = self._build_selector(caller, params, is_preview=is_preview)
+        explanation = selector.explain_no_work()
+        for repo, author in selector.presumed_outsiders.items():
+            await self._backlog.screening.cache_author_rights(caller, author, repo)
+        if selector.presumed_outsiders:
+            explanation = self._build_selector(
+                caller, params, is_preview=is_preview
+            ).explain_no_work()
+        if explanation[0] == "nothing-ready" and (staleness := self.find_staleness(caller, params)):
+            return STALE_REASON, f"Work waits, since {staleness.message}"
+        return explanation
+
+    def find_staleness(self, caller: Caller, params: types.Next) -> Staleness | None:
+        """Return what ecos must still read from GitHub before it knows whether there is work for this
+        request, or None.
+        """
+        reference = params.issue or params.plan
+        repos = None if caller.works == caller.sees else caller.works
+        return self._backlog.stale_work.check_plan(
+            caller, caller.resolve_item(reference) if reference else None, repos
+        )
+
+    async def wait_for_job(self, caller: Caller, params: types.Next) -> types.NextResult:
+        """Resume or start an attempt in the caller's slot, waiting up to ``params.wait`` seconds for work.
+
+        Each check for work uses the rights that the caller has at that time.
+        """
+        waiting_calls = self._backlog.waiting_calls
+        clock = asyncio.get_running_loop().time
+        deadline = clock() + params.wait
+        token = self._tokens.find_by_name(caller.grant.name)
+        if params.limits.slots != 0:
+            self.declared_limits[caller.holder.agent] = convert_limits_to_settings(params.limits)
+        with waiting_calls.join_queue(caller.holder.agent) as notifier:
+            while not waiting_calls.closed:
+                ring_count = notifier.notification_count
+                job = None
+                is_last_check = clock() >= deadline
+                # Read this before checking for work, since ecos may catch up just after that check.
+                staleness = self.find_staleness(caller, params) if is_last_check else None
+                if not self._must_wait_to_resume(caller, params):
+                    job = await self._resume_attempt(caller) or await self._start_best_issue(
+                        caller, params
+                    )
+                if job is not None or is_last_check:
+                    return await self._build_next_result(caller, params, job, staleness)
+                next_poll_time = self._may_slot_start(
+                    caller, params
+                ) and self.conflict_poller.find_next_poll_time(caller)
+                pause = (
+                    (next_poll_time - caller.ports.now()) / 1000
+                    if next_poll_time
+                    else RECHECK_INTERVAL_SECONDS
+                )
+                await notifier.wait(
+                    ring_count,
+                    max(
+                        MIN_WAKE_INTERVAL_SECONDS,
+                        min(deadline - clock(), pause, RECHECK_INTERVAL_SECONDS),
+                    ),
+                )
+                refreshed_caller = await build_caller(caller.grant, caller.access, caller.ports)
+                caller = replace_fields(refreshed_caller, for_terminal=caller.for_terminal)
+                if token and self._tokens.find_by_name(caller.grant.name) is not token:
+                    raise UserMistake("the token was revoked while this call waited")
+        raise Outage("ecos stops, and nothing was started: call again")
+
+    def _must_wait_to_resume(self, caller: Caller, params: types.Next) -> bool:
+        """Return whether the slot's running attempt cannot be resumed yet, since ecos is behind on its issue.
+
+        A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
+        """
+        booking = self._find_slot_booking(caller)
+        if booking is None or not self._may_slot_start(caller, params):
+            return False
+        return self._backlog.stale_work.is_stale(booking.item, caller.build_work_model())
+
+    def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
+        """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
+        chosen_limits = dict(get_profile_account(caller.holder.agent, caller.state).chosen)
+        return (
+            0 if params.limits.slots == 0 else chosen_limits.get("slots", params.limits.slots or 1)
+        )
+
+    def _may_slot_start(self, caller: Caller, params: types.Next) -> bool:
+        """Return whether the number of the asking slot is within the runner's allowed number of slots."""
+        return params.slot <= self._count_allowed_slots(caller, params)
+
+    async def _build_next_result(
+        self, caller: Caller, params: types.Next, job: types.Job | None, staleness: Staleness | None
+    ) -> types.NextResult:
+        """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
+        slots = self._count_allowed_slots(caller, params)
+        profile = caller.holder.agent
+        if job is not None:
+            waiting_repositories = _list_waiting_repositories(caller, params.runner)
+            return types.NextResult(
+                slots=slots, job=job, waiting=waiting_repositories, takes_can_join=True
+            )
+        reason = "no-slot"
+        message = f"{profile} has {slots} slots."
+        if self._may_slot_start(caller, params):
+            reason, message = await self._explain_no_work(caller, params)
+        busy = (
+            get_profile_account(profile, caller.state).running or self._starts_in_progress[profile]
+        )
+        is_looking_for_work = reason in ("nothing-ready", STALE_REASON) or (
+            reason in ("backoff", "paused")
+            and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
+        )
+        is_catching_up = staleness is not None and not staleness.is_lasting
+        may_find_work_soon = is_looking_for_work and (
+            is_catching_up or bool(self.conflict_poller.find_next_poll_time(caller))
+        )
+        if is_looking_for_work and (postponed_repairs := self._map_postponed_repairs(caller)):
+            message = f"{message} {min(postponed_repairs.values())}, so its repair waits."
+            may_find_work_soon = True
+        if is_looking_for_work and (
+            changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
+        ):
+            message = f"{caller.format_item_name(changed_issues[0])} has changed on GitHub, and waits until ecos has read that."
+            may_find_work_soon = True
+        return types.NextResult(
+            slots=slots,
+            reason=reason,
+            message=message,
+            more=bool(busy or may_find_work_soon),
+            takes_can_join=True,
+            waiting=_list_waiting_repositories(caller, params.runner),
+        )
+
+    def _map_postponed_repairs(self, caller: Caller) -> dict[IssueId, str]:
+        """Return the issues whose repair the caller's profile skips for now, each with the reason."""
+        now = caller.ports.now()
+        profile = caller.holder.agent
+        self._postponed_repairs = {
+            key: entry for key, entry in self._postponed_repairs.items() if now < entry[0]
+        }
+        return {
+            item: reason
+            for (name, item), (_, reason) in self._postponed_repairs.items()
+            if name == profile
+        }
+
+    def _list_postponed_issues(self, caller: Caller) -> set[IssueId]:
+        """Return the issues to skip for now, since their repair is postponed or ecos has not read their last change."""
+        return {
+            *self._map_postponed_repairs(caller),
+            *self.issue_changes.list_issues_with_unread_changes(caller),
+        }
+
+    async def _prepare_job(
+        self, caller: Caller, item: IssueId, pull: IssueId | None
+    ) -> types.Job | None:
+        """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
+
+        If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
+        result is None, so that other work goes on.
+        """
+        try:
+            branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
+            return await self._describe_job(caller, item, pull, branch)
+        except Outage as outage:
+            if pull is None:
+                raise
+            until = Instant(caller.ports.now() + REPAIR_RETRY_DELAY)
+            self._postponed_repairs[caller.holder.agent, item] = until, str(outage)
+            return None
+
+    def _find_slot_booking(self, caller: Caller) -> Booking | None:
+        """Return the attempt that is running in the caller's slot, or None."""
+        running = get_profile_account(caller.holder.agent, caller.state).running
+        return next(
+            (booking for booking in running if booking.slot == caller.holder.instance), None
+        )
+
+    async def _resume_attempt(self, caller: Caller) -> types.Job | None:
+        """Return the job of the slot's running attempt with a new access token, or None if there is none to resume.
+
+        The attempt is handed back because its runner may know more than the log: the work may be finished.
+        The attempt is ended instead if nobody vouches for the issue's text any more, unless its pull request
+        is already open.
+        """
+        if (booking := self._find_slot_booking(caller)) is None:
+            return None
+        item = booking.item
+        profile = caller.holder.agent
+        now = caller.ports.now()
+        pull = find_closing_pull(item, caller.state)
+        is_held = find_booking_claim(booking, caller.state) and item.repo in caller.works
+        is_held = is_held and not is_standing_back(caller.state)
+        if is_held and ((pull and not booking.turn) or await self._is_text_trusted(caller, item)):
+            branch = await fetch_pull_branch(caller, pull.id) if pull else None
+            job = await self._describe_job(caller, item, pull.id if pull else None, branch)
+            if (
+                booking.turn
+                or pull is None
+                or is_runner_branch(job.branch or "", item, caller.state)
+            ):
+                secret = generate_token()
+                time = estimate_time_of_lost_attempt(booking, now)
+                await self._calls.submit_and_await_decision(
+                    BeatCalled(
+                        item=item,
+                        profile=profile,
+                        token=booking.token,
+                        time=time,
+                        cost=None,
+                        digest=hash_token(secret),
+                    )
+                )
+                if resumed_job := self._complete_job(caller, job, secret):
+                    return replace_struct(resumed_job, resumed=True)
+                return None
+        await self._calls.submit_and_await_decision(build_vanished_end_call(profile, booking, now))
+        return None
+
+    async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.Job | None:
+        """Try the available issues, the best first, and return the job of the first attempt that starts, or None."""
+        if is_standing_back(caller.state):
+            return None
+        profile = caller.holder.agent
+        tried = self._list_postponed_issues(caller)
+        if self._may_slot_start(caller, params):
+            await self.conflict_poller.poll_due_pulls(caller)
+        while self._may_slot_start(caller, params) and (
+            item := self._build_selector(caller, params).find_best_issue(tried)
+        ):
+            tried.add(item)
+            self._starts_in_progress[profile] += 1
+            try:
+                with self._backlog.mark_claim_pending(item):
+                    if job := await self._try_start_attempt(caller, params, item):
+                        return job
+            finally:
+                self._starts_in_progress[profile] -= 1
+        return None
+
+    async def _is_text_trusted(self, caller: Caller, item: IssueId) -> bool:
+        """Return whether a person with rights wrote or approved the issue's text, as :func:`is_text_trusted` does.
+
+        If not, the author's rights are cached, so that lists of issues skip this issue.
+        """
+        author = caller.state.items[item].author
+        if await is_text_trusted(caller, item):
+            return True
+        await self._backlog.screening.cache_author_rights(caller, author, item.repo)
+        return False
+
+    async def _try_start_attempt(
+        self, caller: Caller, params: types.Next, item: IssueId
+    ) -> types.Job | None:
+        """Try to start an attempt at ``item``, and return its job or None.
+
+        A start that the current state already refuses is not written to the log.
+        """
+        if not await self._is_text_trusted(caller, item):
+            return None
+        pull = find_repairable_pull(caller, item)
+        secret = generate_token()
+        # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
+        job = await self._prepare_job(caller, item, pull)
+        if job is None or self._backlog.stale_work.is_stale(item, caller.build_work_model()):
+            return None
+        call, texts = self._build_start_call(caller, params, item, pull)
+        if (call.joint and not params.can_join) or not _simulate_start(caller, call, caller.state):
+            return None
+        budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
+        is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
+        if is_named and budget.find_backoff(params.runner, item.repo):
+            job = replace_struct(job, despite_base=True)
+        await self._calls.submit_and_await_decision(
+            replace(call, digest=hash_token(secret)), *texts
+        )
+        return self._complete_job(caller, job, secret)
+
+    def _build_start_call(
+        self,
+        caller: Caller,
+        params: types.Next,
+        item: IssueId,
+        pull: IssueId | None,
+        *,
+        is_preview: bool = False,
+    ) -> tuple[StartCalled, tuple[Text, ...]]:
+        """Return the call that starts an attempt at ``item``, and the text of the question if a person is needed."""
+        selector = self._build_selector(caller, params, is_preview=is_preview)
+        lasting = Duration(params.lasting * 1000)
+        run = prepare_run(item, pull, caller.state, caller.ports.now())
+        need = selector.budget.find_need_for_person(run, is_repair=pull is not None)
+        texts = build_question_texts(self._calls, caller, item, need)
+        call = StartCalled(
+            item=item,
+            by=caller.holder,
+            runner=params.runner,
+            declared=selector.declared_limits,
+            lasting=lasting,
+            digest="",
+            pull=pull,
+        )
+        call = replace(
+            call,
+            closed=selector.closed_pull_count,
+            plan=selector.issue or selector.plan,
+            skills=selector.skills,
+        )
+        if pull is None and (plan := selector.joint_runs.find_plan(item)):
+            call = replace(
+                call,
+                joint=plan,
+                basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())),
+            )
+        return replace(call, need=need, question=texts[0].id if texts else None), texts
+
+    async def _describe_job(
+        self, caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
+    ) -> types.Job:
+        """Describe the job for ``item``, without the fields that the log decides.
+
+        A waived dependency is left out, because it would hold back the pull request.
+        """
+        row = await caller.describe_item(item)
+        work = caller.build_work_model()
+        state = caller.state
+        name = str(caller.format_item_name(item))
+        unmerged_basis = [
+            issue
+            for issue in list_unmerged_prerequisites(item, work)
+            if issue.repo != item.repo and issue in JOINT_RUN_MEMBERS.of(state)
+        ]
+        met_dependencies = [
+            dependency.item
+            for dependency in work.find_direct_dependencies(item)
+            if not dependency.order and work.is_dependency_met(item, dependency)
+        ]
+        dependency_names = (
+            str(caller.format_item_name(blocker))
+            for blocker in (*unmerged_basis, *met_dependencies)
+            if may_readers_know(state, blocker.repo, item.repo)
+        )
+        return types.Job(
+            item=name,
+            repository=name.partition("#")[0],
+            number=item.number,
+            title=row["title"] or "",
+            url=row.get("url", ""),
+            language=get_item_language(caller, item).value,
+            attempt=0,
+            pull_request=pull.number if pull else None,
+            branch=branch,
+            depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
+        )
+
+    def _complete_job(self, caller: Caller, job: types.Job, secret: str) -> types.Job | None:
+        """Return ``job`` completed with its access token and its attempt.
+
+        The result is None if the log refused the call that had this ``secret``.
+        """
+        booking = self._find_slot_booking(caller)
+        if booking is None or booking.digest != hash_token(secret):
+            return None
+        digest = hash_stored_issue_text(caller, booking.item)
+        job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
+        return _add_attempt_to_job(caller, caller.state, job, booking)
+
+    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.Preview:
+        """Return the jobs that the runner would start now, without starting any.
+
+        Each start is decided on a copy of the state, so that the next one sees how much of the limits it
+        uses.
+        """
+        if params.plan and params.together:
+            validate_joint_run(caller, caller.resolve_item(params.plan))
+        state = build_preview_state(caller, params)
+        now = caller.ports.now()
+        jobs = list[types.Job]()
+        tried = self._list_postponed_issues(caller)
+        while len(jobs) < self._count_allowed_slots(caller, params):
+            item = self._build_selector(caller, params, is_preview=True).find_best_issue(tried)
+            if item is None or is_standing_back(state):
+                if jobs:
+                    break
+                _, message = await self._explain_no_work(caller, params, is_preview=True)
+                return types.Preview((), message)
+            tried.add(item)
+            if not await self._is_text_trusted(caller, item):
+                continue
+            slot = replace_fields(caller, holder=replace(caller.holder, instance=f"({len(jobs)})"))
+            pull = find_repairable_pull(caller, item)
+            if (prepared_job := await self._prepare_job(caller, item, pull)) is None:
+                continue
+            call, _ = self._build_start_call(slot, params, item, pull, is_preview=True)
+            facts = _simulate_start(caller, call, state) if call.need is None else ()
+            if facts:
+                for fact in facts:
+                    apply_fact(state, fact, Index(state.applied + 1 + len(jobs)), now)
+                booking = get_profile_account(caller.holder.agent, state).running[-1]
+                job = _add_attempt_to_job(caller, state, prepared_job, booking)
+                jobs += [replace_struct(job, token=0)] if job else []
+        return types.Preview(tuple(jobs))
+
+
+def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
+    """Return the facts that the log would add for ``call``, or no facts if it would refuse the call."""
+    claim_call = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
+    is_unblocked = call.joint and can_begin_in_joint_run(
+        call.item, call.joint, caller.build_work_model()
+    )
+    if not is_unblocked and find_status_refusal(
+        claim_call, caller.build_work_model(), is_runner=True
+    ):
+        return ()
+    return decide_attempt_start(call, state, caller.ports.now()).facts
+
+
+def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.WaitingRepository, ...]:
+    """Return the repositories in which ``runner`` starts nothing because their base branch has failed."""
+    state = caller.state
+    now = caller.ports.now()
+    return tuple(
+        types.WaitingRepository(
+            name=str(state.repositories[backoff.repo].snapshot.name),
+            faults=backoff.faults,
+            is_due=backoff.until <= now,
+        )
+        for backoff in get_profile_account(caller.holder.agent, state).backoffs
+        if backoff.runner == runner and backoff.cause in BASE_FAULTS and backoff.is_in_force(now)
+        if backoff.repo in caller.works and backoff.repo in state.repositories
+    )
+
+
+def _add_attempt_to_job(
+    caller: Caller, state: State, job: types.Job, booking: Booking
+) -> types.Job | None:
+    """Return ``job`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
+    if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
+        return None
+    attempt = run.attempts[-1]
+    budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
+    run_after_failure = replace(run, used=run.used + booking.usage)
+    member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
+    return replace_struct(
+        job,
+        joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
+        takes_delivery=True,
+        attempt=attempt.number,
+        turn=run.total.turns + 1 if booking.turn else 0,
+        token=booking.token,
+        seconds=booking.time / 1000,
+        dollars=None
+        if booking.time and booking.cost is None
+        else (booking.cost or 0) / MICROS_PER_DOLLAR,
+        seconds_left=compute_remaining(booking.most_time, booking.time, 1000),
+        dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
+        needs_repair=attempt.repairs,
+        is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
+        is_last_today=not budget.has_attempts_left_today,
+    )

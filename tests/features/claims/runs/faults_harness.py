@@ -1,9 +1,0 @@
-"""Helpers that ``test_faults.py`` shares with other tests."""
-
-from bot.features.claims.runs import arguments as runs
-from tests.features.claims.runs.run_harness import PROFILE
-
-
-def report_base(harness, failure):
-    """Report the runner's check of the base branch: the name of a failure, or None if it passed."""
-    return harness.ask(runs.BaseReport(PROFILE, "laptop", "gerivdb/WAZAA", failure))
