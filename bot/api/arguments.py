@@ -103,7 +103,8 @@ def validate_text(kind: str, text: str) -> str:
     """
     if not text.strip() or len(text) > MAX_TEXT_LENGTHS[kind]:
         raise UserMistake(
-            f"nothing was done: a {kind} has 1 to {MAX_TEXT_LENGTHS[kind]:,} characters, and this one has {len(text.strip()):,}"
+            "nothing was done: "
+            f"a {kind} has 1 to {MAX_TEXT_LENGTHS[kind]:,} characters, and this one has {len(text.strip()):,}"
         )
     return text.encode(errors="replace").decode()
 

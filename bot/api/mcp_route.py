@@ -38,7 +38,10 @@ from bot.messaging.tokens import TokenManager
 from bot.record.clients import Grant
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
-REQUEST_TOO_LARGE_TEXT = f"the request has more than {MAX_NON_WORKER_BODY_BYTES:,} bytes, so nothing was done: send a shorter text"
+REQUEST_TOO_LARGE_TEXT = (
+    f"the request has more than {MAX_NON_WORKER_BODY_BYTES:,} bytes, so nothing was done: "
+    "send a shorter text"
+)
 _MCP_HEADERS_BY_STATUS = HEADERS_BY_STATUS | {405: {"allow": "POST"}}
 
 

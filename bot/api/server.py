@@ -38,7 +38,10 @@ def open_listening_socket(
     except OSError as error:
         reason = error.strerror or str(error)
         if error.errno == errno.EADDRINUSE:
-            reason = f"Address already in use: set {setting_names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
+            reason = (
+                "Address already in use: "
+                f"set {setting_names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
+            )
         raise Misconfigured(
             f"{setting_names}: cannot listen on {host} port {port}: {reason}"
         ) from None

@@ -234,7 +234,8 @@ def _parse_budget(name: str, text: str) -> ModelUsage:
     missing = {"calls", "tokens", "seconds"} - parts.keys()
     if unknown or missing or len(parts) < len(text.split()):
         raise Misconfigured(
-            f"{name} is {quote_unless_secret(text)}: give calls=… tokens=… seconds=… and, if money is bounded, dollars=…"
+            f"{name} is {quote_unless_secret(text)}: "
+            "give calls=… tokens=… seconds=… and, if money is bounded, dollars=…"
         )
     return ModelUsage(
         calls=parse_whole_number(f"{name}: calls", parts["calls"], 0, _MAX_BUDGET_NUMBER),
@@ -275,7 +276,8 @@ def _parse_replay_folder(text: str) -> str | None:
         is_folder = False
     if not is_folder:
         raise Misconfigured(
-            f"ECOS_LLM_REPLAY: there is no folder {quote_unless_secret(text, path=True)}: name one that ECOS_LLM_RECORD filled"
+            f"ECOS_LLM_REPLAY: there is no folder {quote_unless_secret(text, path=True)}: "
+            "name one that ECOS_LLM_RECORD filled"
         )
     return str(folder)
 

@@ -25,6 +25,7 @@ def validate_listen_host(name: str, text: str) -> str:
             raise ValueError
     except (OSError, ValueError):
         raise Misconfigured(
-            f"{name} is {quote_unless_secret(text)}: give an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all"
+            f"{name} is {quote_unless_secret(text)}: "
+            "give an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all"
         ) from None
     return text

@@ -127,7 +127,8 @@ def parse_local_queues(text: str) -> tuple[str, ...]:
     names = text.lower().replace(",", " ").split()
     if names != ["none"] and not (names and {*names} <= {*QUEUES}):
         raise Misconfigured(
-            f"ECOS_LOCAL_QUEUES is {quote_unless_secret(text)}: give {CREWS_QUEUE}, {IMPORTS_QUEUE}, both with a comma, or none"
+            f"ECOS_LOCAL_QUEUES is {quote_unless_secret(text)}: "
+            f"give {CREWS_QUEUE}, {IMPORTS_QUEUE}, both with a comma, or none"
         )
     return tuple(name for name in QUEUES if name in names)
 

@@ -75,7 +75,8 @@ def _decode_utf8(data: bytes) -> str:
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise NotTextError(
-            f"line {line} is not in UTF-8, but perhaps in {_LIKELY_LEGACY_ENCODING}: save the file as UTF-8 in your editor",
+            f"line {line} is not in UTF-8, but perhaps in {_LIKELY_LEGACY_ENCODING}: "
+            "save the file as UTF-8 in your editor",
             line,
         ) from None
     if appended is None:

@@ -144,7 +144,8 @@ def parse_repository_pattern(text: str) -> str:
     """Validate a wildcard pattern for names of repositories, and return it in lower case. Raises Misconfigured."""
     if not _REPOSITORY_PATTERN.fullmatch(text):
         raise Misconfigured(
-            f'{quote_for_error(text)} is no pattern: write name or owner/name, with * and ? as wildcards, such as "api-*"'
+            f"{quote_for_error(text)} is no pattern: "
+            'write name or owner/name, with * and ? as wildcards, such as "api-*"'
         )
     return text.lower()
 

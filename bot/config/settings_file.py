@@ -114,7 +114,8 @@ def _read_logical_lines(folder: Path) -> list[str]:
         )
     if may_be_foreign:
         raise Misconfigured(
-            f"{path} may have come with a download or a checkout: if these are your settings, run `{format_restrict_command(path)}`"
+            f"{path} may have come with a download or a checkout: "
+            f"if these are your settings, run `{format_restrict_command(path)}`"
         )
     return [line_match[0] for line_match in _LOGICAL_LINE.finditer(text)]
 

@@ -97,7 +97,8 @@ class _AgentStep:
             if len(pending_chunks) > max(1, calls_left):
                 self.client.failure = None
                 raise BudgetExhausted(
-                    f"the plan fits the model's context only in {len(pending_chunks)} parts, and the budget has {calls_left} calls "
+                    f"the plan fits the model's context only in {len(pending_chunks)} parts, "
+                    f"and the budget has {calls_left} calls "
                     "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
                 )
             chunk = pending_chunks.pop(0)

@@ -139,7 +139,8 @@ class UserTokenGitHub:
         if self._is_token_accepted:
             return None
         return NoAnswer(
-            f"the token of {self.login} {TOKEN_REFUSED_PHRASE}, since it may not push to any repository that ecos serves: "
+            f"the token of {self.login} {TOKEN_REFUSED_PHRASE}, "
+            "since it may not push to any repository that ecos serves: "
             "restart with another token, or name those that are gone under `select: exclude`",
             sent=False,
         )

@@ -38,7 +38,10 @@ from bot.vocabulary import CommentId, Index, IssueId, Relation
 
 REASON_EDITED = "a person edited it"
 REASON_FILED_ISSUE = "it is somebody's work"
-REASON_UNREACHABLE = "ecos may not write there: the repository is archived or out of reach, or the App is removed or suspended"
+REASON_UNREACHABLE = (
+    "ecos may not write there: "
+    "the repository is archived or out of reach, or the App is removed or suspended"
+)
 _TRACKED_ENTRY_KINDS = {
     codec.get_kind_name(payload_type) for payload_type in (Decided, Done, Failed)
 }

@@ -29,7 +29,10 @@ from bot.errors import Misconfigured, UserMistake
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 
-_NO_TRANSFER_IN_PBFT = "the replicas of a PBFT group choose their primary: restart the current one, and the next takes over"
+_NO_TRANSFER_IN_PBFT = (
+    "the replicas of a PBFT group choose their primary: "
+    "restart the current one, and the next takes over"
+)
 
 
 @click.group("group", commands=[init_command])

@@ -154,7 +154,8 @@ async def _announce_polling(bot: Bot) -> None:
     click.echo(f"It writes {describe_writer(polling)}.")
     if bot.settings.user is not None and bot.settings.policy is None:
         click.echo(
-            f"It has no ecosystem.yml here. To choose repositories and plans, stop it and run `{format_program_invocation()} init`."
+            "It has no ecosystem.yml here. To choose repositories and plans, "
+            f"stop it and run `{format_program_invocation()} init`."
         )
 
 

@@ -110,7 +110,10 @@ def _render_report(
 
     ``worked`` is the total time that was worked, and ``claimed`` says whether the log has any claims.
     """
-    yield f"From {format_timestamp(result['since'])} to the log's last entry at {format_timestamp(result['until'])}. A dash means no data."
+    yield (
+        f"From {format_timestamp(result['since'])} to the log's last entry at {format_timestamp(result['until'])}. "
+        "A dash means no data."
+    )
     if any(figure not in RUNNER_METRICS for figure in figures) and not _has_data(
         result["all"], [figure for figure in figures if figure in RUNNER_METRICS]
     ):

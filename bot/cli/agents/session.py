@@ -372,7 +372,8 @@ def render_session_list(sessions: list[JsonObject]) -> Iterator[str]:
     width = max((len(session["item"]) for session in sessions), default=0)
     for session in sessions:
         yield (
-            f"{session['session']}  {session['item']:<{width}}  {session['status']:<6}  {session['sync_strategy']:<20}  "
+            f"{session['session']}  {session['item']:<{width}}  "
+            f"{session['status']:<6}  {session['sync_strategy']:<20}  "
             f"opened {truncate_to_minute(session['opened'])}  {', '.join(session['participants'])}"
         ).rstrip()
 

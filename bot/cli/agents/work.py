@@ -37,7 +37,10 @@ from bot.features.claims.tools.arguments import Ready
 
 ToolResult = Mapping[str, Any]
 
-TITLES_WITHHELD_NOTE = "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
+TITLES_WITHHELD_NOTE = (
+    "Titles by people without known triage rights are shown only on a terminal: "
+    "an agent may read this."
+)
 FOLLOW_OPTION = click.Option(
     ["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."
 )
@@ -213,7 +216,10 @@ def _render_inbox(result: ToolResult) -> Iterator[str]:
     if not result["claims"]:
         yield "You hold no claims."
     for offer in result.get("offers", ()):
-        yield f"{offer['item']}  {_format_title(offer)}  offered to you until {truncate_to_minute(offer['offered_until'])}"
+        yield (
+            f"{offer['item']}  {_format_title(offer)}  offered to you "
+            f"until {truncate_to_minute(offer['offered_until'])}"
+        )
     for name in ("pull_requests", "failed_checks", "reviews"):
         yield from (line for entry in result.get(name, ()) for line in _render_entry(entry))
     yield from [*map(_format_event, result["events"])] or ["Nothing new."]
@@ -310,7 +316,10 @@ def _format_event(event: ToolResult) -> str:
         for key, value in event.items()
         if key not in ("id", "time", "type", "item", "message")
     )
-    return f"{truncate_to_minute(event['time'])}  {event['type']}  {event['item']}  {' '.join(extra_fields)}  {event.get('message', '')}".rstrip()
+    return (
+        f"{truncate_to_minute(event['time'])}  {event['type']}  {event['item']}  "
+        f"{' '.join(extra_fields)}  {event.get('message', '')}"
+    ).rstrip()
 
 
 RENDERER_BY_TOOL: dict[Operation[Any, Any], Callable[[ToolResult], Iterator[str]]] = {

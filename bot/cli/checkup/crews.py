@@ -76,7 +76,10 @@ def _check_interpreter(python: Path) -> Finding:
     version = process.stdout.strip()
     if process.returncode != 0 or not version:
         return report_warning(subject, f"{python} has no CrewAI, {consequence}. {remedy}")
-    supported_range = f"from {_format_version(MIN_CREWAI_VERSION)} on and before {_format_version(FIRST_UNSUPPORTED_CREWAI_VERSION)}"
+    supported_range = (
+        f"from {_format_version(MIN_CREWAI_VERSION)} on and before "
+        f"{_format_version(FIRST_UNSUPPORTED_CREWAI_VERSION)}"
+    )
     if not MIN_CREWAI_VERSION <= _parse_version(version) < FIRST_UNSUPPORTED_CREWAI_VERSION:
         wrong_version = f"{python} has CrewAI {version}, and crews need one {supported_range}"
         return report_warning(

@@ -86,7 +86,8 @@ def _check_gate(
     if not required_apps:
         return report_warning(
             subject,
-            f"no ruleset requires the check {DEPENDENCIES_CHECK_NAME!r} on {branch}, so it stops nobody, unless a branch "
+            f"no ruleset requires the check {DEPENDENCIES_CHECK_NAME!r} on {branch}, "
+            "so it stops nobody, unless a branch "
             "protection rule does: add it in the repository's settings, under Rules",
         )
     if None in required_apps and app is not None:
@@ -101,7 +102,8 @@ def _check_gate(
         source = "ecos" if app else '"any source"'
         return report_warning(
             subject,
-            f"{DEPENDENCIES_CHECK_NAME!r} must come from the App {other_apps}, and ecos {ecos}, so no pull request can merge: "
+            f"{DEPENDENCIES_CHECK_NAME!r} must come from the App {other_apps}, "
+            f"and ecos {ecos}, so no pull request can merge: "
             f"choose {source} as its source in the ruleset",
         )
     return report_ok(subject, f"{branch} requires {DEPENDENCIES_CHECK_NAME!r}")

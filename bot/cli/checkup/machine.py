@@ -161,7 +161,10 @@ def check_disk(environment: Mapping[str, str]) -> Finding:
         ledger_bytes = path.stat().st_size if existing_path == path else 0
     except OSError as error:
         return report_warning("disk", f"cannot be checked: {existing_path}: {error.strerror}")
-    message = f"{free_bytes // BYTES_PER_MB:,} MB free for {path.parent}, where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
+    message = (
+        f"{free_bytes // BYTES_PER_MB:,} MB free for {path.parent}, "
+        f"where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
+    )
     if free_bytes >= max(DISK_LOW_BYTES, ledger_bytes):
         return report_ok("disk", message)
     make_finding = report_wrong if free_bytes < DISK_FULL_BYTES else report_warning

@@ -145,7 +145,8 @@ def _check_permissions(granted: Mapping[str, str]) -> Iterator[Finding]:
         elif name in OPTIONAL_GRANTS:
             yield report_warning(
                 f"permission {name}",
-                f"{granted_level}, so {EFFECT_IF_MISSING[f'{name}: {level}']}; to change that, give {level} in the App's settings",
+                f"{granted_level}, so {EFFECT_IF_MISSING[f'{name}: {level}']}; "
+                f"to change that, give {level} in the App's settings",
             )
         else:
             yield report_wrong(

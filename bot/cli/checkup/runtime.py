@@ -80,7 +80,8 @@ def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Findi
     first_future_index = history.find_index_at_time(Instant(now + MAX_CLOCK_SKEW)) + 1
     yield report_warning(
         "log",
-        f"from entry {first_future_index} on it is dated in the future, up to {format_timestamp(last_recorded_at)}. If it is not {format_timestamp(now)} now, set "
+        f"from entry {first_future_index} on it is dated in the future, up to {format_timestamp(last_recorded_at)}. "
+        f"If it is not {format_timestamp(now)} now, set "
         "this machine's clock. Else a clock was ahead, and may have closed or deleted sessions: restore a backup "
         "from before that entry, or go on, and new entries get that date until it has come",
     )

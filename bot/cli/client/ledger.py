@@ -72,7 +72,8 @@ class LedgerView:
         resolved = name_lookup.look_up_mention(mention, None, self.state)
         if resolved is None:
             raise UserMistake(
-                f"ecos knows no repository as {reference} names it: check the name, or read it with `ecos scan OWNER/REPO`"
+                f"ecos knows no repository as {reference} names it: "
+                "check the name, or read it with `ecos scan OWNER/REPO`"
             )
         return resolved[1]
 
@@ -86,7 +87,8 @@ def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]
         raise Misconfigured(
             f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS_HINT}"
             if environment.get("ECOS_DATA_DIR")
-            else f"ecos has no data in this folder: {FIRST_STEPS_HINT}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
+            else f"ecos has no data in this folder: {FIRST_STEPS_HINT}. "
+            "For a bot's folder elsewhere, set ECOS_DATA_DIR."
         )
     refuse_git_tracked_folder(get_data_dir(environment))
     with LedgerReader(path) as history:

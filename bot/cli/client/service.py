@@ -61,7 +61,10 @@ def describe_polling_progress(polling: Mapping[str, Any]) -> str:
     if polling["read_until"] is None:
         return "is catching up"
     count = polling["repositories"]
-    return f"has read {count} {'repository' if count == 1 else 'repositories'} up to {format_timestamp(polling['read_until'])}"
+    return (
+        f"has read {count} {'repository' if count == 1 else 'repositories'} "
+        f"up to {format_timestamp(polling['read_until'])}"
+    )
 
 
 def runs_with_user_token(state: State, report: Mapping[str, Any]) -> bool:
@@ -103,5 +106,8 @@ def explain_why_nobody_is_served(state: State, report: Mapping[str, Any]) -> str
         return "GitHub is being asked where the App is installed"
     if state.policy.owners:
         owner_names = ", ".join(state.policy.owners)
-        return f"the App is installed for none of the policy's owners ({owner_names}): install it there, or correct `owners`"
+        return (
+            f"the App is installed for none of the policy's owners ({owner_names}): "
+            "install it there, or correct `owners`"
+        )
     return "the App is installed nowhere: install it on GitHub"

@@ -36,7 +36,8 @@ def warn_of_other_writer(reader: ScanClient, session: ScanSession, login: str) -
         )
         return [f"{check_failed}: {outage}. If one runs, stop it first."] if outage else []
     warning = (
-        f"Warning: another installation of ecos wrote as @{login} in {item} at {format_minute(written_at)}. If it still runs, stop it "
+        f"Warning: another installation of ecos wrote as @{login} in {item} at {format_minute(written_at)}. "
+        "If it still runs, stop it "
         "first. Otherwise both may answer a command before one of them stands back."
     )
     return [warning]

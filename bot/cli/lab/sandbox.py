@@ -219,7 +219,8 @@ def _render_example_commands(
     issues = shlex.quote(f"{sandbox.api_url}/repos/{name}/issues")
     code = (
         "from github import Auth, Github; "
-        f"github = Github(auth=Auth.Token(open({json.dumps(str(token))}).read()), base_url={json.dumps(sandbox.api_url)}); "
+        f"github = Github(auth=Auth.Token(open({json.dumps(str(token))}).read()), "
+        f"base_url={json.dumps(sandbox.api_url)}); "
         f'print(github.get_repo({json.dumps(name)}).create_issue("Made with PyGithub").html_url)'
     )
     yield f'\ncurl -H "Authorization: Bearer $(cat {shlex.quote(str(token))})" {issues}'

@@ -114,7 +114,8 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     existing_files = files.list_existing_app_files(settings.data_dir)
     if existing_files and not options.replace:
         raise Misconfigured(
-            f"{' and '.join(map(str, existing_files))} exist{'s' if len(existing_files) == 1 else ''} already, and nothing was "
+            f"{' and '.join(map(str, existing_files))} exist{'s' if len(existing_files) == 1 else ''} already, "
+            "and nothing was "
             "changed: name another folder in ECOS_DATA_DIR, or replace the App with --replace"
         )
     dashboard_url, dashboard_settings = _plan_dashboard(options, environment)

@@ -195,9 +195,10 @@ def _run_group(
         print_safe_text(f"Webhooks  {get_socket_url(listening)}/webhooks")
         shared = Shared(listening, renew_operator_token(data), dashboard_socket)
         if dashboard_settings and dashboard_socket:
-            print_safe_text(
-                f"Dashboard {format_dashboard_addresses(dashboard_settings, dashboard_settings.url or get_socket_url(dashboard_socket), derive_dashboard_key(dashboard_settings, shared.token))}"
-            )
+            dashboard_url = dashboard_settings.url or get_socket_url(dashboard_socket)
+            dashboard_key = derive_dashboard_key(dashboard_settings, shared.token)
+            addresses = format_dashboard_addresses(dashboard_settings, dashboard_url, dashboard_key)
+            print_safe_text(f"Dashboard {addresses}")
         print_safe_text(f"Logs      {get_logs_dir(data)}/NAME.log")
         if runner_names := [
             name for name in options.names or local.list_member_names() if name in profiles

@@ -143,7 +143,8 @@ def check_existing_group(
         and _normalize_etcd_settings(requested_etcd) != _normalize_etcd_settings(etcd)
     ):
         raise Misconfigured(
-            f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.group_folder.path}/*.yml"
+            f"the group in {data} has other settings for etcd: "
+            f"leave out --etcd, or edit {local.group_folder.path}/*.yml"
         )
     if names and not any(local.group_folder.get_config_path(name).exists() for name in names):
         raise Misconfigured(

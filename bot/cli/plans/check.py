@@ -49,7 +49,10 @@ Environment = Mapping[str, str]
 _JSON_FIELDS = ("name", "conclusion", "title", "summary")
 RETRY_DELAYS_SECONDS = (1, 5)
 """How long to wait before each retry of a failed request."""
-HIDDEN_ITEMS_NOTE = "What is named and not found may be hidden from this token: docs/checks.md says which one can read it"
+HIDDEN_ITEMS_NOTE = (
+    "What is named and not found may be hidden from this token: "
+    "docs/checks.md says which one can read it"
+)
 """The note that an item which was not found may be hidden from the token.
 
 Its wording does not depend on what the token can read, so it reveals to nobody what exists.
@@ -219,7 +222,10 @@ def _build_check_runs(
 
 
 def _format_check_run(check_run: CheckRun) -> str:
-    return f"{check_run.name}: {check_run.title} ({check_run.conclusion.value})\n\n{strip_github_markup(check_run.summary)}\n"
+    return (
+        f"{check_run.name}: {check_run.title} ({check_run.conclusion.value})\n\n"
+        f"{strip_github_markup(check_run.summary)}\n"
+    )
 
 
 def _report_to_workflow(

@@ -223,7 +223,8 @@ def _wait_for_draft_report(
         time.sleep(POLL_INTERVAL_SECONDS)
         progress.record_wait(POLL_INTERVAL_SECONDS)
     raise Outage(
-        f"draft {draft} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes: `ecos why {draft}` and `ecos jobs` tell more"
+        f"draft {draft} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes: "
+        f"`ecos why {draft}` and `ecos jobs` tell more"
     )
 
 

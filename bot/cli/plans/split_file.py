@@ -44,7 +44,10 @@ def split_file(
     preview = call_as_operator(environment, PREVIEW, file)
     if preview.issue and not preview.is_changed:
         retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:]))
-        message = f"The file is unchanged, so nothing was written. `{retry_command}` proposes what its issue still lacks."
+        message = (
+            "The file is unchanged, so nothing was written. "
+            f"`{retry_command}` proposes what its issue still lacks."
+        )
         return {"ok": True, "message": message, "item": preview.issue}
     for sentence in _describe_preview(file, preview):
         print_safe_text(sentence, err=True)

@@ -216,7 +216,10 @@ def _describe_next_round(ledger: LedgerView, item: IssueId | None = None) -> Ite
 
 def _render_scan_overview(totals: Overview, ledger: LedgerView) -> Iterator[OverviewLine]:
     """Yield the overview's lines for a data folder that ``ecos scan`` filled."""
-    repositories = f"{_format_plural(totals.installed, 'repository')}, of {', '.join(list_served_accounts(ledger.state))}"
+    repositories = (
+        f"{_format_plural(totals.installed, 'repository')}, "
+        f"of {', '.join(list_served_accounts(ledger.state))}"
+    )
     yield f"  scanned     {totals.imported} of {repositories}", totals.imported < totals.installed
     yield f"  links       {totals.links}, {totals.confirmed} of them count", False
     yield f"  plans       {len(find_master_issues(ledger.state))}", False

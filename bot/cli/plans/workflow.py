@@ -27,7 +27,8 @@ _PROPERTY_ESCAPES = _MESSAGE_ESCAPES | {":": "%3A", ",": "%2C"}
 def print_annotation(level: str, title: str, message: str) -> None:
     """Print an annotation for GitHub Actions. ``level`` is ``error``, ``warning`` or ``notice``."""
     print_safe_text(
-        f"::{level} title={_escape_characters(title, _PROPERTY_ESCAPES)}::{_escape_characters(message, _MESSAGE_ESCAPES)}"
+        f"::{level} title={_escape_characters(title, _PROPERTY_ESCAPES)}::"
+        f"{_escape_characters(message, _MESSAGE_ESCAPES)}"
     )
 
 

@@ -96,7 +96,8 @@ def _warn_of_hidden_installation(environment: Mapping[str, str]) -> None:
     installation = find_installation(environment)
     if installation not in (None, get_data_dir(environment).resolve()):
         show_note(
-            f"Commands in this folder read this scan, and not your bot in {installation}, until you delete {DEFAULT_DATA_DIR}.",
+            "Commands in this folder read this scan, "
+            f"and not your bot in {installation}, until you delete {DEFAULT_DATA_DIR}.",
             err=True,
         )
 

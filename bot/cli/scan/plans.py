@@ -160,7 +160,8 @@ class PlanReader:
                 await repo_entries.log_bodies(
                     other.number for other in fetched_neighbours if other.repo == repo
                 )
-        # The timeline does not say whether a reference came from a comment, so read the comments where no body explains it.
+        # The timeline does not say whether a reference came from a comment,
+        # so read the comments where no body explains it.
         others = self._select_fetched(
             IssueRef(other.repository, other.number) for other in neighbours
         )

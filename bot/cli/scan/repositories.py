@@ -153,7 +153,8 @@ class RepositoryFinder:
             return answer.body
         if answer.status != 404:
             raise UserMistake(
-                f"GitHub refuses the {subject} ({answer.status} {extract_error_message(answer)}): check what the token may read"
+                f"GitHub refuses the {subject} ({answer.status} {extract_error_message(answer)}): "
+                "check what the token may read"
             )
         private_hint = (
             ""

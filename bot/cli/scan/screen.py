@@ -46,8 +46,14 @@ NEXT_STEPS_NOTE = (
     "`ecos up` starts the bot, whose dashboard offers your checklists as plans."
 )
 PLAN_FILE_GAP_NOTES = {
-    ListGapReason.REFUSED: "GitHub does not show the files of {}: to find plans there, the token needs read access to contents.",
-    ListGapReason.TRUNCATED: "There are too many files to list all plans of {}. `ecos split OWNER/REPO:PATH` takes any file.",
+    ListGapReason.REFUSED: (
+        "GitHub does not show the files of {}: "
+        "to find plans there, the token needs read access to contents."
+    ),
+    ListGapReason.TRUNCATED: (
+        "There are too many files to list all plans of {}. "
+        "`ecos split OWNER/REPO:PATH` takes any file."
+    ),
 }
 NOT_SAVED_NOTE = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
 
@@ -202,7 +208,8 @@ def _render_scan_summary(data: Data, width: int | None) -> Iterator[Text]:
     scope = ", ".join(repos) if len(repos) <= 3 else f"{len(repos)} repositories"
     yield Text.assemble(
         (scope, "bold"),
-        f": {counts['items']:,} issues and pull requests, {counts['open']:,} open, {format_count(counts['links'], 'link')}",
+        f": {counts['items']:,} issues and pull requests, "
+        f"{counts['open']:,} open, {format_count(counts['links'], 'link')}",
     )
     if data["plans"] or not data["plan_files"]:
         yield from _render_plan_list(data["plans"], MAX_PLANS_SHOWN, width)

@@ -33,7 +33,8 @@ def parse_model_choice(answer: str, environment: Mapping[str, str]) -> dict[str,
         return {"ECOS_LLM": EXTRACTIVE, "ECOS_LLM_BASE_URL": "", KEY_VARIABLE: ""}
     if len(words) not in (2, 3) or not words[0].lower().startswith(("http://", "https://")):
         raise Misconfigured(
-            f"Write the model's address, its name and the variable with its key, such as {EXAMPLE_MODEL_LINE}; or {NO_MODEL}"
+            "Write the model's address, its name and the variable with its key, "
+            f"such as {EXAMPLE_MODEL_LINE}; or {NO_MODEL}"
         )
     address, name = words[:2]
     if "@" in address.split("/")[2] or "?" in address:

@@ -125,7 +125,10 @@ def render_group_summary(status: GroupStatus) -> str:
         requirement = (
             "etcd must answer" if status.engine == "etcd" else "a majority must be connected"
         )
-        return f"{status.asked} knows no leader, and refuses webhooks: {members_up}, and {requirement}.{LOST_DISKS_ADVICE}"
+        return (
+            f"{status.asked} knows no leader, and refuses webhooks: "
+            f"{members_up}, and {requirement}.{LOST_DISKS_ADVICE}"
+        )
     if not status.acting:
         return f"{status.leader} leads, but decides nothing yet: {members_up}."
     return f"{status.leader} leads (term {status.term}). {members_up}; {status.spare or 'none'} of them may fail."

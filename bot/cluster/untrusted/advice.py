@@ -25,7 +25,8 @@ def render_advice_on_lies(status: GroupStatus) -> str:
         return ""
     if len(status.lies) > (max_liars := compute_max_faulty(len(status.members) - 1)):
         return (
-            f"{len(status.lies)} replicas have lied, and only {max_liars} may: the log may have forged entries. Stop the "
+            f"{len(status.lies)} replicas have lied, and only {max_liars} may: "
+            "the log may have forged entries. Stop the "
             "executor, check what ecos wrote, and make a new group without them from an earlier backup "
             "(docs/machines.md#pbft)."
         )

@@ -60,7 +60,10 @@ def _describe_adopted(fact: Adopted, log: LogFormatter) -> str:
 
 
 def _describe_adoption_stopped(fact: AdoptionStopped, log: LogFormatter) -> str:
-    return f"{format_provenance(fact.provenance)} stopped ecos from writing by itself in installation {fact.installation}"
+    return (
+        f"{format_provenance(fact.provenance)} stopped ecos from "
+        f"writing by itself in installation {fact.installation}"
+    )
 
 
 LOG_DESCRIPTIONS = (

@@ -223,7 +223,10 @@ class _HistoryRenderer:
         for event in events:
             if isinstance(event.what, CrewAnswered) and event.what.step == BRIEF_STEP:
                 brief = self._load_brief(event.what.answer)
-            yield f"\nentry {event.entry.index}, {format_timestamp(event.entry.recorded_at)}: {self.summarize_event(event)}"
+            yield (
+                f"\nentry {event.entry.index}, {format_timestamp(event.entry.recorded_at)}: "
+                f"{self.summarize_event(event)}"
+            )
             yield from (f"    {line}" for line in self._render_event_details(event, brief))
             yield f"    in {event.cause}"
 

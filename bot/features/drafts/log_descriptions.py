@@ -128,7 +128,10 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
             )
             return f"{purpose.value} of {log.format_item(item)} is not kept up to date any more{editor}"
         case SectionDeclined(item, by, purpose):
-            return f"{format_provenance(by)} had ecos remove the {PURPOSES[purpose].undo_name} of {log.format_item(item)}"
+            return (
+                f"{format_provenance(by)} had ecos remove the "
+                f"{PURPOSES[purpose].undo_name} of {log.format_item(item)}"
+            )
 
 
 SECTION_OUTCOME_DESCRIPTIONS = {

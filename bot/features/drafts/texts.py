@@ -74,7 +74,10 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         )
     if draft.is_master_issue_update:
         instructions = Markdown(f"{texts.why_update()} {instructions}")
-    return f"{set_section('', DRAFT_SECTION, body)}\n\n---\n<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
+    return (
+        f"{set_section('', DRAFT_SECTION, body)}\n\n---\n"
+        f"<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
+    )
 
 
 def has_checkboxes(proposal: str) -> bool:

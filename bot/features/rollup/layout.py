@@ -301,7 +301,10 @@ def _render_done_rows(data: RollupData, audience: Audience, texts: TemplateMacro
         last = max(items, key=audience.get_state_change_time)
         merged = audience.get_item_state(last) is ItemState.MERGED
         ended_at = audience.get_state_change_time(last)
-        yield f"- {_render_piece(items, audience, texts)} · {texts.ended(merged=merged, at=format_day(ended_at) if ended_at else '')}"
+        yield (
+            f"- {_render_piece(items, audience, texts)} · "
+            f"{texts.ended(merged=merged, at=format_day(ended_at) if ended_at else '')}"
+        )
 
 
 def _render_dropped_rows(data: RollupData, audience: Audience) -> Iterator[str]:

@@ -64,7 +64,8 @@ return 1
 """
 _READ_SCRIPT = f"""{_LUA_HEADER_ALLOW_OOM}{_LUA_FIELDS_FUNCTION}
 local function read(call, from)
-  return call('XREADGROUP', 'GROUP', ARGV[1], '{CONSUMER_NAME}', 'COUNT', {MAX_BATCH_MESSAGES}, 'STREAMS', KEYS[1], from)
+  return call('XREADGROUP', 'GROUP', ARGV[1], '{CONSUMER_NAME}', \
+'COUNT', {MAX_BATCH_MESSAGES}, 'STREAMS', KEYS[1], from)
 end
 local found, deliveries = read(redis.pcall, '0'), {{}}
 if found.err then

@@ -104,7 +104,8 @@ class EventReader:
         if not (cursor == CURSOR_BEGINNING or (is_numeric and self.grant.everything)):
             index_hint = ", an index of the log" if self.grant.everything else ""
             raise UserMistake(
-                f"{quote_for_error(cursor)} is no cursor: give the id of an event{index_hint}, {CURSOR_BEGINNING} or {CURSOR_NOW}"
+                f"{quote_for_error(cursor)} is no cursor: "
+                f"give the id of an event{index_hint}, {CURSOR_BEGINNING} or {CURSOR_NOW}"
             )
         if int(index) > self.feed.state().applied:
             raise UnknownCursor(cursor)

@@ -1,5 +1,6 @@
-"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing. ``MissedWebhookFetcher`` fetches them.
+"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing.
 
+``MissedWebhookFetcher`` fetches them.
 GitHub may list a delivery minutes after it sent it, so each check overlaps the previous one.
 """
 

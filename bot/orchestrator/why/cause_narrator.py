@@ -81,7 +81,10 @@ class CauseNarrator:
             case Reconciled(upto, lost):
                 yield f"everything that GitHub sent before {format_timestamp(upto)} has arrived, or is noted as missed"
                 if lost is not None:
-                    yield f"but not what was lost since {format_timestamp(lost)}, so what changed since then is imported"
+                    yield (
+                        f"but not what was lost since {format_timestamp(lost)}, "
+                        "so what changed since then is imported"
+                    )
             case Decided():
                 yield from self._describe_decision(event, event.payload, cause_events)
             case Attempting(_, action, term):

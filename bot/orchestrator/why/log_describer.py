@@ -149,7 +149,8 @@ class LogDescriber(LogFormatter):
         """
         logins = _collect_logins(inbound)
         rights = [
-            f"{logins.get(observation.user, f'account {observation.user}')} has {format_permission(observation.permission)} rights "
+            f"{logins.get(observation.user, f'account {observation.user}')} "
+            f"has {format_permission(observation.permission)} rights "
             f"in {self.format_repository(observation.repo)}"
             for observation in observed.permissions
         ]

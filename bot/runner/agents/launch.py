@@ -165,7 +165,8 @@ class LaunchJob:
             )
         if unsafe_word := find_unsafe_batch_argument((program, *command[1:])):
             raise CannotStart(
-                f"{program} is a batch file, and cmd.exe would interpret {quote_for_error(unsafe_word)}: remove & | < > ^ % ! "
+                f"{program} is a batch file, and cmd.exe would interpret {quote_for_error(unsafe_word)}: "
+                "remove & | < > ^ % ! "
                 "and quotes from it, or name the program that the batch file starts"
             )
         return program, *command[1:]

@@ -208,7 +208,8 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
             file or locate_user_profiles(environment) or "a file that you name with --profiles"
         )
         raise Misconfigured(
-            f"there is no profile {quote_for_error(name)}: take one of {', '.join(sorted(profiles))}, or add it to {location}"
+            f"there is no profile {quote_for_error(name)}: "
+            f"take one of {', '.join(sorted(profiles))}, or add it to {location}"
         )
     return profiles[name]
 

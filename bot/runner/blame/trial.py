@@ -16,7 +16,8 @@ TRIAL_FILE_NAME = "ecos-trial.txt"
 TRIAL_PROMPT = f"""\
 # Your task: a trial
 
-This only checks that you can work. Create the file `{TRIAL_FILE_NAME}` in the current folder, with the single word "ok".
+This only checks that you can work. Create the file `{TRIAL_FILE_NAME}` in the current folder, \
+with the single word "ok".
 Do nothing else, and then exit.
 """
 TRIAL_MINUTES = 10

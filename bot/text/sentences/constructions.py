@@ -73,11 +73,18 @@ _MERGE_VERB = r"(?:merge|land|finish|have|get|fusionner|merger|terminer|finir)"
 
 _RULES_BEFORE_ITEMS = (
     (rf"{_NEGATION_OR_HOLD}[^,:;()]*{_UNTIL}{_AWAITED_THING}(?: que)?$", MEANS_DEPENDS_ON),
-    (rf"\b(?:only|(?:ne|n)\b[^,:;()]* que?|que?)\b[^,:;()]*\b(?:after|once|when|apres|fois){_AWAITED_THING}$", MEANS_DEPENDS_ON),
+    (
+        (
+            r"\b(?:only|(?:ne|n)\b[^,:;()]* que?|que?)\b[^,:;()]*\b"
+            rf"(?:after|once|when|apres|fois){_AWAITED_THING}$"
+        ),
+        MEANS_DEPENDS_ON,
+    ),
     (
         (
             r"\b(?:(?:must|should|needs? to|has to|to|doit|a) )?(?:be |etre )?"
-            rf"(?:merged?|land|go in|fusionner|fusionnee?)(?: this(?: one| pr)?)? (?:after|once|apres){_OPTIONAL_ITEM_NOUN}$"
+            r"(?:merged?|land|go in|fusionner|fusionnee?)(?: this(?: one| pr)?)? "
+            rf"(?:after|once|apres){_OPTIONAL_ITEM_NOUN}$"
         ),
         MEANS_DEPENDS_ON,
     ),
@@ -91,7 +98,13 @@ _RULES_BEFORE_ITEMS = (
         ),
         MEANS_DEPENDS_ON,
     ),
-    (rf"\b(?:should|must|needs? to|have to|faut) (?:first|d abord) {_MERGE_VERB}{_OPTIONAL_ITEM_NOUN}$", MEANS_DEPENDS_ON),
+    (
+        (
+            r"\b(?:should|must|needs? to|have to|faut) "
+            rf"(?:first|d abord) {_MERGE_VERB}{_OPTIONAL_ITEM_NOUN}$"
+        ),
+        MEANS_DEPENDS_ON,
+    ),
     (
         (
             r"\b(?:moved|moving|put|putting|added|adding|filed|hung)(?: this(?: one| issue| ticket)?)? "
@@ -99,10 +112,28 @@ _RULES_BEFORE_ITEMS = (
         ),
         MEANS_PART_OF,
     ),
-    (rf"\b{_WORK_PIECE_NOUN} \d+(?: ?(?:/|of|sur) ?\d+)?(?: (?:of|from|for|de|du){_OPTIONAL_ITEM_NOUN})?$", MEANS_PART_OF),
+    (
+        (
+            rf"\b{_WORK_PIECE_NOUN} \d+(?: ?(?:/|of|sur) ?\d+)?"
+            rf"(?: (?:of|from|for|de|du){_OPTIONAL_ITEM_NOUN})?$"
+        ),
+        MEANS_PART_OF,
+    ),
     (rf"\b(?:first|second|third|last|final|next|other) {_WORK_PIECE_NOUN} of{_OPTIONAL_ITEM_NOUN}$", MEANS_PART_OF),
-    (rf"\b(?:an?|the|une?) (?:\w+ )?{_WORK_PIECE_NOUN} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", MEANS_PART_OF),
-    (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_OPTIONAL_ITEM_NOUN}$", MEANS_PART_OF),
+    (
+        (
+            rf"\b(?:an?|the|une?) (?:\w+ )?{_WORK_PIECE_NOUN} "
+            r"(?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$"
+        ),
+        MEANS_PART_OF,
+    ),
+    (
+        (
+            r"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) "
+            rf"(?:for|to|under|pour){_OPTIONAL_ITEM_NOUN}$"
+        ),
+        MEANS_PART_OF,
+    ),
     (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", MEANS_BLOCKS),
     (
         r"\b(?:one|first|second|third|last|un|une) (?:of|des|de) (?:\w+ ){1,3}(?:of|from|for|in|de|du)$",

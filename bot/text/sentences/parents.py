@@ -67,11 +67,13 @@ _PROJECT_NOUN = r"(?:\w+ ){0,4}(?:plan|migration|rewrite|redesign|rollout|refont
 the product.
 """
 _PIECE_OF_PHRASE = (
-    rf"(?:(?!step|etape){_WORK_PIECE_NOUN}{_NUMBERS}{_OF}|{_WORK_PIECE_NOUN}{_NUMBERS}{_OF}(?=(?:issue |ticket )?{ITEM}|{_PROJECT_NOUN})"
+    rf"(?:(?!step|etape){_WORK_PIECE_NOUN}{_NUMBERS}{_OF}"
+    rf"|{_WORK_PIECE_NOUN}{_NUMBERS}{_OF}(?=(?:issue |ticket )?{ITEM}|{_PROJECT_NOUN})"
     rf"|part of (?=the {ITEM})|parente? (?:epic |issue )?: "
     rf"|dans le cadre de (?=l {_PLAN_NOUN})"
     rf"|{_ADJECTIVE}{{0,2}}{_CHILD_NOUN}(?:{_NUMBERS}|de \w+ )?(?:{_OF}|for |under |pour )"
-    rf"|(?:{_ADJECTIVE}{{0,2}}{_WORK_PIECE_NOUN}(?:{_NUMBERS})?|(?:belongs|tracked|appartient|rattachee?|suivie?|s inscrit) )"
+    rf"|(?:{_ADJECTIVE}{{0,2}}{_WORK_PIECE_NOUN}(?:{_NUMBERS})?|"
+    r"(?:belongs|tracked|appartient|rattachee?|suivie?|s inscrit) )"
     rf"(?:{_OF}|for |in |under |by |to |pour |dans |par |au? )(?=(?:[\w(.]+ ){{0,6}}{_PLAN_NOUN}))"
 )
 """The pattern for the words that call the text's own item a piece of something, such as ``phase 2 of``.

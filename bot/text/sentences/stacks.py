@@ -85,7 +85,10 @@ def _detect_stack_order(entries: Sequence[GroupedLine], source: str) -> tuple[bo
     last = entries[-1].line
     if _is_trunk(first, source) or _is_trunk(last, source):
         return _is_trunk(first, source), True
-    context = f"{source[max(0, first.start - _CONTEXT_CODE_POINTS) : first.start]}\n{source[last.end : last.end + _CONTEXT_CODE_POINTS]}"
+    context = (
+        f"{source[max(0, first.start - _CONTEXT_CODE_POINTS) : first.start]}\n"
+        f"{source[last.end : last.end + _CONTEXT_CODE_POINTS]}"
+    )
     if _NEWEST_FIRST_HINT.search(context):
         return False, True
     if not _STACK_HINT.search(context):

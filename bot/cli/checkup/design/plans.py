@@ -92,7 +92,8 @@ def _check_session(name: SessionId, session: Session, setup: Setup) -> Iterator[
     ):
         yield DesignFinding(
             f"session-strong:{name}",
-            f"{subject} is strong, which suits few notes. It has {len(session.logged):,} of at most {MAX_LOGGED_NOTES:,}.",
+            f"{subject} is strong, which suits few notes. "
+            f"It has {len(session.logged):,} of at most {MAX_LOGGED_NOTES:,}.",
             "Close it, and create one with --sync-strategy eventual-consistency.",
         )
     if len(writers := setup.deciders.get(name, ())) > 1:

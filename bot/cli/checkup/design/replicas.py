@@ -75,7 +75,8 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
         )
         return
     reason = (
-        f"With PBFT, {size - compute_quorum_size(size)} of {size} replicas may fail, and {compute_max_faulty(size)} may lie "
+        f"With PBFT, {size - compute_quorum_size(size)} of {size} replicas may fail, "
+        f"and {compute_max_faulty(size)} may lie "
         f"({', '.join(group.machines)}). Nothing is written while the executor is down."
     )
     yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
@@ -85,7 +86,8 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
     ]:
         yield DesignFinding(
             f"shared-machine:{_EXECUTOR}",
-            f"The executor shares its machine with {', '.join(replicas_beside_executor)}. Whoever controls it has the App's key.",
+            f"The executor shares its machine with {', '.join(replicas_beside_executor)}. "
+            "Whoever controls it has the App's key.",
             "Give the executor a machine of its own: see docs/machines.md#pbft.",
         )
     if group.voting is not None and _EXECUTOR not in group.voting:

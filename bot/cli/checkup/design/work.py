@@ -32,7 +32,8 @@ def check_deadlines(setup: Setup) -> Iterator[DesignFinding]:
     if setup.acting_member_count > 1 and setup.request_deadline <= APPEND_RETRY_SECONDS * 1000:
         yield DesignFinding(
             "request-deadline",
-            f"A request ends after {setup.request_deadline // 1000} s, but a member repeats a write for {APPEND_RETRY_SECONDS} s "
+            f"A request ends after {setup.request_deadline // 1000} s, "
+            f"but a member repeats a write for {APPEND_RETRY_SECONDS} s "
             "while the leader changes. The caller may get an error for something that is then done.",
             f"Set ECOS_REQUEST_DEADLINE to {APPEND_RETRY_SECONDS + 1} or more.",
         )

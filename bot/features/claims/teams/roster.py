@@ -111,7 +111,8 @@ class Roster:
         name = named.name.strip().lower()
         if name not in PROFILES.of(self.access.state()):
             raise UserMistake(
-                f"nothing was set on the terminal for {quote_for_error(self._parse_worker_name(name))}: see `ecos team list`"
+                f"nothing was set on the terminal for {quote_for_error(self._parse_worker_name(name))}: "
+                "see `ecos team list`"
             )
         await self.calls.submit_and_await_decision(
             StaffingChanged(profiles=(ProfileSet(name, None),))

@@ -72,7 +72,10 @@ class HoldTools:
         )
         if refusal := await self._submit_call(caller, call, note):
             return refusal
-        message = f"{caller.format_item_name(item)} waits for {caller.format_item_name(blocker)}, and your claim has ended."
+        message = (
+            f"{caller.format_item_name(item)} waits for {caller.format_item_name(blocker)}, "
+            "and your claim has ended."
+        )
         return build_success(message, caller.describe_status(item))
 
     async def ask_question(self, caller: Caller, params: tools.Ask) -> Outcome:
@@ -194,7 +197,8 @@ def _check_question(caller: Caller, item: IssueId, text: str) -> None:
     reject_hidden_repository_names(caller, text, item.repo)
     if get_silence_end(item, state) > caller.ports.now():
         raise UserMistake(
-            f"a person muted ecos in {caller.format_item_name(item)}, so it posts nothing there: `release` it with a note"
+            f"a person muted ecos in {caller.format_item_name(item)}, "
+            "so it posts nothing there: `release` it with a note"
         )
     open_questions = (
         find_open_question(issue, state)

@@ -53,7 +53,8 @@ class AgentRegistry:
         state = self.access.state()
         if not AGENT_NAME_PATTERN.fullmatch(row.name):
             raise UserMistake(
-                f"{quote_for_error(row.name)} is no name for an agent: use a to z, digits and '-', and not terminal or stop"
+                f"{quote_for_error(row.name)} is no name for an agent: "
+                "use a to z, digits and '-', and not terminal or stop"
             )
         if not (row.repositories or row.user) or (row.user and row.bot):
             raise UserMistake(

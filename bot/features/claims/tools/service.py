@@ -304,7 +304,10 @@ class ClaimTools:
         if (
             earlier_issue := find_issue_filed_by_same_call(call, title, body, caller.state)
         ) is not None:
-            message = f"Already filed as {caller.format_item_name(earlier_issue)}.{describe_new_issue_effect(caller, item, placement)}"
+            message = (
+                f"Already filed as {caller.format_item_name(earlier_issue)}."
+                f"{describe_new_issue_effect(caller, item, placement)}"
+            )
             return {
                 "ok": True,
                 "message": message,
@@ -327,7 +330,10 @@ class ClaimTools:
                 new_issue = IssueId(placement.repo if placement else item.repo, filing_result)
                 await self._calls.wait_until_linked(new_issue)
                 verb = "Already filed" if new_issue in items_before else "Filed"
-                message = f"{verb} as {caller.format_item_name(new_issue)}.{describe_new_issue_effect(caller, item, placement)}"
+                message = (
+                    f"{verb} as {caller.format_item_name(new_issue)}."
+                    f"{describe_new_issue_effect(caller, item, placement)}"
+                )
                 if new_issue not in caller.state.items:
                     message += " Other tools know it once ecos has read it from GitHub."
                 return {
@@ -462,7 +468,8 @@ def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) 
         ]
         if other_closed_issues:
             raise UserMistake(
-                f"{caller.format_item_name(named_pull)} closes {caller.format_item_name(other_closed_issues[0])}, not {caller.format_item_name(item)}: "
+                f"{caller.format_item_name(named_pull)} closes {caller.format_item_name(other_closed_issues[0])}, "
+                f"not {caller.format_item_name(item)}: "
                 f"check the number, or add `Closes {caller.format_item_name(item)}` to its description"
             )
     links = (link for link in state.list_links_in_effect(item) if link.relation is Relation.CLOSES)

@@ -22,7 +22,10 @@ _BARE_ITEM_NUMBER = (
     r"(?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![a-z0-9])"
 )
 _COMMAND = r"(?<![^\s>]) \\?/ecos (?![\w/.-])"
-_ACTIVE_TEXT = rf"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) (?: {_USER_MENTION} | {_BARE_ITEM_NUMBER} )+ | {_COMMAND} )"
+_ACTIVE_TEXT = (
+    r"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) "
+    rf"(?: {_USER_MENTION} | {_BARE_ITEM_NUMBER} )+ | {_COMMAND} )"
+)
 """Matches what would notify, link or command in an issue: a mention, a bare item number or ``/ecos``."""
 _ATTRIBUTE = r"""[a-z_:][\w.:-]* (?: \s*=\s* (?: "[^"]*" | '[^']*' | [^\s"'=<>`]+ ) )?"""
 _TAG = rf"</?[a-z][a-z0-9-]* (?: \s+ {_ATTRIBUTE} )* \s* /?>"

@@ -8,7 +8,10 @@ _YEAR = r"(?<![\w/:–#-])((?:1[89]|20)\d\d)[a-c]?(?![\w–/-])"
 _CAPITAL = f"[{''.join(filter(str.isupper, map(chr, range(0x530))))}]"
 _NAME_PART = rf"(?>(?:{_CAPITAL}\.-?)+|{_CAPITAL}[\w'’-]*|(?:v[ao]n|de[nrl]?|d[aiu]|l[ae])\b)"
 _AUTHOR_NAME = rf"(?>{_NAME_PART}(?: {_NAME_PART}){{0,3}})"
-_AUTHOR_LIST = rf"{_AUTHOR_NAME}(?:[,;] {_AUTHOR_NAME})*(?:,? (?:and|et|&) {_AUTHOR_NAME}(?:, (?:{_CAPITAL}\.[ -]?)+)?)?(?:,? et al\b\.?)?"
+_AUTHOR_LIST = (
+    rf"{_AUTHOR_NAME}(?:[,;] {_AUTHOR_NAME})*"
+    rf"(?:,? (?:and|et|&) {_AUTHOR_NAME}(?:, (?:{_CAPITAL}\.[ -]?)+)?)?(?:,? et al\b\.?)?"
+)
 _MARKED_TITLE_PATTERNS = (
     r'["“«] ?([^"“”«»]{4,})["”»]',
     r"\[([^\[\]]{4,})\]\(\)",

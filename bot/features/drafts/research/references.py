@@ -43,7 +43,10 @@ _TOOLS_HEADING_WORD = re.compile(
 )
 _ARXIV_SUBJECT_CLASS = r"(?:\.[a-z-]{2,18})?"
 """The subject class of an old arXiv id, as in ``math.GT/0309136``. It is no part of the id that arXiv takes."""
-_ARXIV_ARCHIVES = "astro-ph|cond-mat|cs|gr-qc|hep-(?:ex|lat|ph|th)|math|math-ph|nlin|nucl-(?:ex|th)|physics|q-bio|quant-ph"
+_ARXIV_ARCHIVES = (
+    "astro-ph|cond-mat|cs|gr-qc|hep-(?:ex|lat|ph|th)|math|"
+    "math-ph|nlin|nucl-(?:ex|th)|physics|q-bio|quant-ph"
+)
 _PAPER_ID = re.compile(
     rf"(?:10\.48550/)?arxiv(?:\.org/(?:abs|pdf|html)/|[:. ] ?)"
     rf"(?P<arxiv>{ARXIV_ID.pattern}|[a-z-]{{2,10}}{_ARXIV_SUBJECT_CLASS}/[0-9]{{7}})(?:v\d+)?"

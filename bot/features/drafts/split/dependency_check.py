@@ -25,7 +25,9 @@ class DependencyObstacle(StrEnum):
 
 
 _PLANNER_ADVICE = {
-    DependencyObstacle.NOT_OF_PLAN: "Both must be open issues that are work of the plan, each written with its repository.",
+    DependencyObstacle.NOT_OF_PLAN: (
+        "Both must be open issues that are work of the plan, each written with its repository."
+    ),
     DependencyObstacle.CYCLE: "It forms a cycle with other dependencies, or with the plan's own order.",
     DependencyObstacle.TOO_MANY: f"Propose at most {MAX_PROPOSED_DEPENDENCIES} dependencies.",
 }

@@ -226,7 +226,10 @@ class _ProposalRenderer:
         problems = [*verified.problems]
         for checked in tuple(issues):
             written = self._to_comment_issue(checked)
-            markdown = f"{comment.render_checklist_row(written, ticked=True)}\n\n{self._render_issue_details(checked, {})}"
+            markdown = (
+                f"{comment.render_checklist_row(written, ticked=True)}\n\n"
+                f"{self._render_issue_details(checked, {})}"
+            )
             if (
                 find_text_flaw(markdown) is not None
             ):  # it would make each edit of the proposal invalid

@@ -69,7 +69,9 @@ SKIP_REASON_TEXTS = {
 }
 """For each reason to skip an issue, the words that follow the number of such issues in a message."""
 _PAUSE_MESSAGES = {
-    AttemptEnding.AGENT_FAILED: "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key.",
+    AttemptEnding.AGENT_FAILED: (
+        "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
+    ),
     AttemptEnding.SIGN_IN: "{name} is not signed in. Sign it in.",
     AttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
     AttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",

@@ -234,7 +234,10 @@ class AttemptStarter:
         if is_looking_for_work and (
             changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
         ):
-            message = f"{caller.format_item_name(changed_issues[0])} has changed on GitHub, and waits until ecos has read that."
+            message = (
+                f"{caller.format_item_name(changed_issues[0])} has changed on GitHub, "
+                "and waits until ecos has read that."
+            )
             may_find_work_soon = True
         return types.NextResult(
             slots=slots,

@@ -156,7 +156,10 @@ def describe_sync_status(
     if not other_replicas:
         meaning = "This is the only replica, so it has all that was sent."
     elif in_sync == other_replicas:
-        meaning = f"Each replica takes notes by itself. All {len(other_replicas) + 1}, with this one, have the same now."
+        meaning = (
+            "Each replica takes notes by itself. "
+            f"All {len(other_replicas) + 1}, with this one, have the same now."
+        )
     else:
         meaning = (
             f"Each replica takes notes by itself. {len(in_sync) + 1} of {len(other_replicas) + 1} are known to have "

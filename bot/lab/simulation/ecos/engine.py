@@ -1,4 +1,4 @@
-"""A process with the ``RaftEngine`` engine of production on a virtual event loop. The checks see each step and write."""
+"""A process with the ``RaftEngine`` of production on a virtual event loop. The checks see each step and write."""
 
 import asyncio
 from collections.abc import Callable
