@@ -21,13 +21,13 @@ async def serve() -> list[float]:
     times: list[float] = []
     async with run_replica(read_settings(os.environ), UNPACED) as replica:
         news = replica.bot.messaging.feed.news
-        ring = news.notify_all
+        notify_all = news.notify_all
 
         def timed() -> None:
             times.append(monotonic())
-            ring()
+            notify_all()
 
-        with patch.object(news, "ring", timed):
+        with patch.object(news, "notify_all", timed):
             await until_told()
     return times
 

@@ -167,7 +167,8 @@ def test_killed_demo_is_ignored_and_next_demo_removes_its_state_file(
 ) -> None:
     code = (
         "import os; from bot.cli.client.running_demo import *\n"
-        "with announced(os.environ, Demo(os.environ['HOME'], '', '')) as ready: ready(); print(flush=True); input()"
+        "with announce_demo(os.environ, Demo(os.environ['HOME'], '', '')) as ready:\n"
+        "    ready(); print(flush=True); input()"
     )
     pipe = subprocess.PIPE
     with subprocess.Popen(

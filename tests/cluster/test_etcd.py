@@ -408,24 +408,24 @@ async def unstage_without_deleting_texts(self: TextSweeper, listing: Any) -> Non
 
 BUGS = {
     "no duplicate check": (
-        (Batch, "conditions", without_condition(0)),
+        (Batch, "build_conditions", without_condition(0)),
         batch_is_committed_once_when_the_response_is_lost,
     ),
     "appends to a damaged log": (
-        (Batch, "conditions", without_condition(1)),
+        (Batch, "build_conditions", without_condition(1)),
         a_replica_stops_when_etcd_loses_a_batch,
     ),
     "appends from far behind": (
-        (Batch, "conditions", without_condition(2)),
+        (Batch, "build_conditions", without_condition(2)),
         lagging_replica_catches_up_after_a_compaction,
     ),
     "confirms without asking": (
-        (Election, "confirm", confirm_without_asking_etcd),
+        (Election, "confirm_leadership", confirm_without_asking_etcd),
         a_replaced_leader_is_not_confirmed,
     ),
-    "texts are not erased": ((EtcdEntry, "erases", ()), the_next_leader_deletes_erased_texts),
+    "texts are not erased": ((EtcdEntry, "erased_texts", ()), the_next_leader_deletes_erased_texts),
     "abandoned texts stay": (
-        (TextSweeper, "_unstage", unstage_without_deleting_texts),
+        (TextSweeper, "_delete_abandoned_texts", unstage_without_deleting_texts),
         abandoned_staged_texts_are_deleted_and_uploaded_again,
     ),
 }
@@ -439,7 +439,7 @@ def test_etcd_scenario_fails_when_a_bug_is_injected(
     planted, story = BUGS[bug]
     monkeypatch.setattr(*planted)
     monkeypatch.setattr("bot.cluster.etcd.mirror.POLL_INTERVAL_SECONDS", 3600)
-    monkeypatch.setattr("bot.cluster.etcd.mirror.Mirror.heard", lambda *_: None)
+    monkeypatch.setattr("bot.cluster.etcd.mirror.LogMirror.on_watch_event", lambda *_: None)
     with pytest.raises((AssertionError, pytest.fail.Exception, OutcomeUnknown, Stopped)):
         run_in_new_group(etcd, story)
 

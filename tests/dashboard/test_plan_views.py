@@ -133,7 +133,12 @@ def test_the_filter_offers_only_the_repositories_of_the_plan(visitor: Visitor) -
 def test_pagination_links_reach_items_truncated_from_the_tree_and_the_board(
     visitor: Visitor, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for module, limit in ((tree, "TOP"), (tree, "BELOW"), (board, "CARDS"), (board, "LISTED")):
+    for module, limit in (
+        (tree, "TOP_LINES_PER_PAGE"),
+        (tree, "MAX_LINES_PER_ITEM"),
+        (board, "MAX_CARDS_PER_COLUMN"),
+        (board, "CARDS_PER_FILTERED_PAGE"),
+    ):
         monkeypatch.setattr(module, limit, 1)
     for start in ("?page=1&view=tree&q=e", "?view=board&q=e"):
         due, texts = [PAGE + start], []

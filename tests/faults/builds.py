@@ -86,15 +86,23 @@ def _compare_ignoring_version(real: OriginalFunction, own: Report, other: Report
 PATCHES: dict[str, Callable[[], None]] = {
     "higher versions": _raise_versions,
     "one more kind": _register_new_fact_kind,
-    "202 before the commit": lambda: wrap_function(Replica, "_propose", _call_without_waiting),
-    "writes without confirm": lambda: wrap_function(RaftEngine, "confirm", _skip_call),
-    "reads without a majority": lambda: wrap_function(
-        RaftEngine, "barrier", _return_local_commit_index
+    "202 before the commit": lambda: wrap_function(
+        Replica, "_append_proposal", _call_without_waiting
     ),
-    "replies without a look": lambda: wrap_function(reply, "look", _hide_existing_comments),
-    "claims what is taken": lambda: wrap_function(rules, "taken", lambda *_: None),
-    "asks no editor": lambda: wrap_function(EditorConnection, "_ask", lambda *_: None),
-    "compares all hashes": lambda: wrap_function(Report, "agrees", _compare_ignoring_version),
+    "writes without confirm": lambda: wrap_function(RaftEngine, "confirm_leadership", _skip_call),
+    "reads without a majority": lambda: wrap_function(
+        RaftEngine, "fetch_read_index", _return_local_commit_index
+    ),
+    "replies without a look": lambda: wrap_function(
+        reply, "find_posted_replies", _hide_existing_comments
+    ),
+    "claims what is taken": lambda: wrap_function(rules, "find_taken_reason", lambda *_: None),
+    "asks no editor": lambda: wrap_function(
+        EditorConnection, "_request_missing_edits", lambda *_: None
+    ),
+    "compares all hashes": lambda: wrap_function(
+        Report, "has_same_state", _compare_ignoring_version
+    ),
     "acts at any version": lambda: setattr(
         GroupMember, "can_act", property(lambda member: not member.starting)
     ),

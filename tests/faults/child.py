@@ -219,9 +219,9 @@ def _start_member(arguments: list[str]) -> int:
         PATCHES[patch]()
     for kind in (RaftEngine, EtcdEngine):
         wrap_function(kind, "append", _append_and_report)
-        wrap_function(kind, "barrier", _run_barrier_and_report)
-    wrap_function(Context, "record", _record_and_report)
-    wrap_function(serve, "running", _run_with_order_handler)
+        wrap_function(kind, "fetch_read_index", _run_barrier_and_report)
+    wrap_function(Context, "apply_entry", _record_and_report)
+    wrap_function(serve, "run_replica", _run_with_order_handler)
     return main(["serve", "--group", file])
 
 

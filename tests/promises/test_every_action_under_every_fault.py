@@ -104,7 +104,7 @@ def test_late_request_leaves_duplicate_comment_when_recheck_is_disabled(case: st
 def test_lost_response_leaves_duplicate_comment_when_lookup_is_disabled(
     case: str, action: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(action, "find", find_nothing)
+    monkeypatch.setattr(action, "find_own_comments", find_nothing)
 
     stage, _ = play(case, "time-out after")
 

@@ -77,11 +77,11 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     VisibleSetup(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False
 )
 def test_event_stream_is_identical_regardless_of_activity_hidden_from_reader(
-    opened: VisibleSetup, turns: tuple[Turn, ...], one: World, other: World, exists: bool
+    opened: VisibleSetup, turns: tuple[Turn, ...], world: World, other_world: World, exists: bool
 ) -> None:
-    first = played(opened, turns, one, exists=True)
+    first = played(opened, turns, world, exists=True)
 
-    assert received(first) == received(played(opened, turns, other, exists=exists))
+    assert received(first) == received(played(opened, turns, other_world, exists=exists))
     check_that_events_add_up_to_the_state(first)
 
 

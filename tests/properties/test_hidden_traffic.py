@@ -179,10 +179,10 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
 @example(VisibleSetup(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
 @pytest.mark.long
 def test_hidden_activity_does_not_change_writes_or_decisions_in_a_visible_repository(
-    opened: VisibleSetup, turns: tuple[Turn, ...], one: World, other: World, exists: bool
+    opened: VisibleSetup, turns: tuple[Turn, ...], world: World, other_world: World, exists: bool
 ) -> None:
-    first = played(opened, turns, one, exists=True)
-    second = played(opened, turns, other, exists=exists)
+    first = played(opened, turns, world, exists=True)
+    second = played(opened, turns, other_world, exists=exists)
     for left, right in differences(first, second):
         assert left == right
 

@@ -24,12 +24,12 @@ TITLES = ("ashen", "bronze", "copper", "dusky", "ebony", "fawn")
 
 @dataclass(frozen=True)
 class Step:
-    """``what``: a text for the item ``one``, which may name the ``other``; a move of ``one`` to ``repo``; or a new
+    """``what``: a text for ``item``, which may name the ``other``; a move of ``item`` to ``repo``; or a new
     visibility of ``repo``.
     """
 
     what: str | Visibility
-    one: int = 0
+    item: int = 0
     other: int = 1
     repo: int = 0
 
@@ -47,7 +47,7 @@ steps = st.lists(
     st.builds(
         Step,
         what=st.sampled_from((*TEXTS, *[MOVE] * 4, *Visibility)),
-        one=st.integers(0, len(TITLES) - 1),
+        item=st.integers(0, len(TITLES) - 1),
         other=st.integers(0, len(TITLES) - 1),
         repo=st.integers(0, len(REPOS) - 1),
     ),
@@ -87,7 +87,7 @@ def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
     )
     harness.run_until_idle()
     for step in steps:
-        item, other = (at(harness, title) for title in (step.one, step.other))
+        item, other = (at(harness, title) for title in (step.item, step.other))
         name = RepoName("gerivdb", REPOS[step.repo])
         try:
             if isinstance(step.what, Visibility):

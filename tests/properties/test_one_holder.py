@@ -258,14 +258,22 @@ def forgetful(replica: Replica, recover: Any = Replica.recover) -> None:
 
 
 BUGS: dict[str, tuple[object, str, object]] = {
-    "stale token accepted": (rules, "holds", lambda call, claim: claim and claim.holder == call.by),
+    "stale token accepted": (
+        rules,
+        "is_called_by_holder",
+        lambda call, claim: claim and claim.holder == call.by,
+    ),
     "foreign token accepted": (
         rules,
-        "holds",
+        "is_called_by_holder",
         lambda call, claim: claim and claim.token == call.token,
     ),
-    "claimed twice": (rules, "_obstacle", lambda *_: None),
-    "lease renewed by another": (activity, "_alive", lambda items, *_: map(ClaimRenewed, items)),
+    "claimed twice": (rules, "_find_claim_refusal_reason", lambda *_: None),
+    "lease renewed by another": (
+        activity,
+        "_renew_claims_of_actor",
+        lambda items, *_: map(ClaimRenewed, items),
+    ),
     "claim lost at a restart": (Replica, "recover", forgetful),
 }
 

@@ -403,49 +403,49 @@ LEAKS: dict[str, tuple[object, str, object]] = {
         (Page("/new", "New", "error.html", counted), *agents.PAGES),
     ),
     "a status code differs": (agents, "PAGES", (Page("/new", "New", "error.html", found),)),
-    "the state is not filtered": (viewers, "seen_by", lambda state, *_: state),
+    "the state is not filtered": (viewers, "filter_visible_state", lambda state, *_: state),
     "the past is not filtered": (
         masters,
-        "looking_back",
+        "build_past_viewer",
         lambda viewer, then, _: replace(viewer, audience=replace(viewer.audience, state=then)),
     ),
     "hidden work changes the forecast": (
         plan,
-        "forecast",
+        "forecast_completion",
         lambda item, audience, language: forecast_completion(item, everything(audience), language),
     ),
     "hidden work counts in events": (
         EventRecord,
-        "event",
+        "build_event",
         lambda record, sees, state, real=EventRecord.build_event: (
             real(record, sees, state) and real(record, None, state)
         ),
     ),
-    "every operator reads the log": (deliveries, "_within", lambda *_: True),
-    "a profile tells of hidden runs": (runs, "sees_profile", lambda *_: True),
+    "every operator reads the log": (deliveries, "_refers_only_to", lambda *_: True),
+    "a profile tells of hidden runs": (runs, "can_see_profile", lambda *_: True),
     "the search reads all items": (
         search,
-        "_results",
+        "_build_search_results",
         lambda filters, page, titles, viewer, real=search._build_search_results: real(
             filters, page, titles, replace(viewer, audience=everything(viewer.audience))
         ),
     ),
     "the map counts hidden work": (
         ecosystem,
-        "Map",
+        "DependencyMap",
         lambda viewer, real=DependencyMap: real(
             replace(viewer, audience=everything(viewer.audience))
         ),
     ),
     "the home page counts hidden pull requests": (
         home,
-        "needs",
+        "group_needs",
         lambda viewer, entries, real=home.group_needs: (
             real(viewer, entries)
             | {"reviews": {"rows": [], "total": len(everything(viewer.audience).state.items)}}
         ),
     ),
-    "removed rights stay": (viewers, "TRUSTED", DAY),
+    "removed rights stay": (viewers, "ROLE_CACHE_DURATION", DAY),
 }
 
 

@@ -183,7 +183,7 @@ def test_repair_claims_on_a_replica_group_match_the_reference_model(seed: int) -
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("name", "bug"), [("may_take", lambda *_: True), ("finished", lambda *_: ())]
+    ("name", "bug"), [("may_take_repair", lambda *_: True), ("finish_repair", lambda *_: ())]
 )
 def test_reference_model_detects_a_planted_bug_in_the_repair_rules(
     name: str, bug: object, monkeypatch: pytest.MonkeyPatch

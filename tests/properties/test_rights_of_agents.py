@@ -117,8 +117,11 @@ def test_issue_scoped_token_reveals_nothing_hidden_and_acts_only_on_its_issue(se
 @pytest.mark.parametrize(
     "bug",
     [
-        [(access, "may_know", lambda *_: True)],
-        [(Caller, "may_work_on", lambda _, item: item), (claim_tools, "token_of", lambda *_: None)],
+        [(access, "may_readers_know", lambda *_: True)],
+        [
+            (Caller, "require_workable", lambda _, item: item),
+            (claim_tools, "resolve_claim_token", lambda *_: None),
+        ],
     ],
     ids=["it sees what its agent sees", "it acts where its agent may"],
 )
@@ -159,41 +162,41 @@ def with_all(viewer: Any) -> Any:
 BUGS: dict[str, tuple[object, str, object]] = {
     "hidden blockers count": (
         backlog,
-        "Board",
+        "StatusBoard",
         lambda state, _, now: StatusBoard(state, state.repositories, now),
     ),
     "hidden blockers count in a thread": (Audience, "work", property(with_all)),
-    "hidden blockers are listed": (Caller, "work", with_all),
-    "hidden pull requests count": (claims, "may_know", lambda *_: True),
-    "who reads may act": (Caller, "workable", Caller.resolve_item),
+    "hidden blockers are listed": (Caller, "build_work_model", with_all),
+    "hidden pull requests count": (claims, "may_readers_know_if_reachable", lambda *_: True),
+    "who reads may act": (Caller, "resolve_workable_item", Caller.resolve_item),
     "who reads may write in a session": (
         service,
-        "_call",
+        "_build_session_call",
         lambda caller, *rest, real=service._build_session_call: real(
             replace(caller, works=caller.sees), *rest
         ),
     ),
     "hidden sessions are found by their id": (
         service,
-        "_meant",
+        "_find_referenced_sessions",
         lambda caller, words, real=service._find_referenced_sessions: real(
             caller if "#" in words else replace(caller, sees=caller.state.repositories), words
         ),
     ),
     "hidden blockers end offers": (
         offers,
-        "for_readers",
+        "build_work_for_readers",
         lambda state, _: build_work_for_readers(state, None),
     ),
-    "hidden work decides what is offered": (team_input, "may_know", lambda *_: True),
+    "hidden work decides what is offered": (team_input, "may_readers_know", lambda *_: True),
     "hidden offers are listed": (
         inbox,
-        "offers_to",
+        "list_open_offers",
         lambda caller: sorted(offers.OFFERS.of(caller.state)),
     ),
-    "hidden links are listed": (handlers, "other_end", lambda _, item: item),
-    "who reads may link": (meanings, "thread_for", lambda link, *_: link.source),
-    "removed rights stay": (access, "TRUSTED", DAY),
+    "hidden links are listed": (handlers, "get_other_end", lambda _, item: item),
+    "who reads may link": (meanings, "find_thread_for_link", lambda link, *_: link.source),
+    "removed rights stay": (access, "ROLE_CACHE_TTL_MS", DAY),
 }
 
 

@@ -258,9 +258,9 @@ def test_adoption_proposal_counts_an_issue_that_becomes_blocked_without_a_new_li
     HiddenSetup(exists=False),
 )
 def test_writes_and_api_calls_in_a_visible_repository_do_not_depend_on_a_hidden_repository(
-    opened: VisibleSetup, one: HiddenSetup, other: HiddenSetup
+    opened: VisibleSetup, hidden: HiddenSetup, other_hidden: HiddenSetup
 ) -> None:
-    worlds = [played(opened, secret) for secret in (one, other)]
+    worlds = [played(opened, secret) for secret in (hidden, other_hidden)]
     for look in (deeds, asked, decided):
         first, second = map(look, worlds)
         assert first == second

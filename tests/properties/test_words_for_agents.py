@@ -298,13 +298,13 @@ async def _no_editors(*_: object) -> dict[str, Any]:
 
 
 LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
-    "comments in HTML stay": ((attributed_text, "without_hidden", str),),
-    "quotes are not marked": ((attributed_text, "with_quotes_marked", str),),
-    "an editor does not count": ((attributed_text, "bot_editors", lambda *_: ()),),
+    "comments in HTML stay": ((attributed_text, "strip_hidden_text", str),),
+    "quotes are not marked": ((attributed_text, "mark_block_quotes", str),),
+    "an editor does not count": ((attributed_text, "list_bot_editors", lambda *_: ()),),
     "the editor of a comment does not count": (
         (
             attributed_text,
-            "bot_editors",
+            "list_bot_editors",
             lambda item, at, state, real=approvals.list_bot_editors: (
                 () if at else real(item, at, state)
             ),
@@ -312,23 +312,27 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
         (context._ContextCollector, "_editors", _no_editors),
     ),
     "an edit leaves the approval": (
-        (facts, "note_edit", lambda *_: None),
-        (approval_facts, "note_edit", lambda *_: None),
+        (facts, "record_description_edit", lambda *_: None),
+        (approval_facts, "record_description_edit", lambda *_: None),
     ),
-    "an approval may race with an edit": ((approvals, "SETTLING", 1),),
+    "an approval may race with an edit": ((approvals, "MIN_TIME_FROM_EDIT_TO_APPROVAL", 1),),
     "an agent counts as a maintainer": (
-        (attributed_text, "least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
+        (
+            attributed_text,
+            "pick_least_trusted",
+            lambda first, *_: first.replace("agent", "maintainer"),
+        ),
     ),
     "the summary of a check is a maintainer's": (
         (
             attributed_text,
-            "Passage",
+            "AttributedText",
             lambda words, by, origin, readable, real=attributed_text.AttributedText: real(
                 words, by, origin if by else "maintainer", readable
             ),
         ),
     ),
-    "notes of sessions are passed on": ((view, "entry", lambda note: {"text": note.text}),),
+    "notes of sessions are passed on": ((view, "format_note", lambda note: {"text": note.text}),),
 }
 
 

@@ -110,5 +110,8 @@ def build_visible_setup_policy(opened: VisibleSetup) -> Policy:
 
 def disable_visibility_checks(module: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
     """Patch the visibility checks in ``module`` so that everybody may know of everything."""
-    for name in vars(module).keys() & {"may_know", "may_know_in_reach", "may_name"}:
+    checks = {"may_readers_know", "may_readers_know_if_reachable", "may_name_repository"}
+    names = vars(module).keys() & checks
+    assert names, f"{module.__name__} has no visibility check"
+    for name in names:
         monkeypatch.setattr(module, name, lambda *_: True)

@@ -51,7 +51,7 @@ register_features()
 for file in Path(sys.argv[1]).glob("*.json"):
     kind, _, before = file.stem.partition(".")
     noun = codec.from_bytes(kind, file.read_bytes())
-    assert codec.kind_of(type(noun)) == kind, file
+    assert codec.get_kind_name(type(noun)) == kind, file
     assert before or codec.to_bytes(noun) + b"\\n" == file.read_bytes(), file
 parked = codec.from_bytes("parked", b'{"cause":"c","reason":"r"}')
 print(f"{type(parked).__name__}, and all is as it was")

@@ -47,7 +47,7 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
     harness = ReplicaHarness()
     harness.run_until_idle()
     with pytest.MonkeyPatch.context() as patch:
-        plant_exception(patch, write_planning, "roll_up", lambda *_: True)
+        plant_exception(patch, write_planning, "render_roll_up", lambda *_: True)
         for where in ("WAZAA#30", "WAZAA#31"):
             harness.say("tom", where, "Part of #29")
             harness.run_until_idle()
@@ -62,7 +62,9 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
 def test_exception_while_comparing_master_issues_is_parked_and_commands_still_work(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant_exception(monkeypatch, master_progress, "marks", lambda item, _: item.number == 29)
+    plant_exception(
+        monkeypatch, master_progress, "list_current_marks", lambda item, _: item.number == 29
+    )
     harness = ReplicaHarness(
         policy=build_test_policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"])
     )
@@ -79,19 +81,19 @@ def test_exception_in_a_feature_hook_is_parked_and_the_command_is_still_answered
 ) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    plant_exception(monkeypatch, follow_up, "_further", lambda *_: True)
+    plant_exception(monkeypatch, follow_up, "_list_follow_ups", lambda *_: True)
     harness.say("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()
 
-    assert list_parked_reasons(harness) == ["ZeroDivisionError while FurtherChecks.decided ran"]
+    assert list_parked_reasons(harness) == ["ZeroDivisionError while FurtherChecks.on_decision ran"]
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
 
 def test_worker_that_raises_an_exception_is_restarted(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = iter(range(1_000_000))
-    plant_exception(monkeypatch, ConfigFileWatcher, "_places", lambda _: next(calls) < 3)
+    plant_exception(monkeypatch, ConfigFileWatcher, "_list_due_places", lambda _: next(calls) < 3)
     harness = ReplicaHarness()
     harness.run_until_idle().wait(60_000)
 
-    assert list_parked_reasons(harness) == ["ZeroDivisionError while FileWatcher ran"]
+    assert list_parked_reasons(harness) == ["ZeroDivisionError while ConfigFileWatcher ran"]
     assert [effect for effect in harness.effects if "/contents/" in getattr(effect, "path", "")]

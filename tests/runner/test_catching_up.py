@@ -82,7 +82,7 @@ async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_p
 async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issue_closed(
     machine, night, closes
 ):
-    night.begin_after(judge.WorkJudge, "_test")
+    night.begin_after(judge.WorkJudge, "_run_tests")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
     assert not night.is_pushed()
 

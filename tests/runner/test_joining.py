@@ -296,10 +296,10 @@ async def test_commit_of_an_issue_has_only_its_work_although_the_base_moved(tmp_
     await publish_workspace(second, {"second.txt": "2"})
     assert origin.files("ecos/plan-9") == ["a.txt", "first.txt", "person.txt", "second.txt"]
     assert (
-        run_git_command(origin.bare, "show", "--format=", "--name-only", second.joined[2])
+        run_git_command(origin.bare, "show", "--format=", "--name-only", second.joined_issues[2])
         == "second.txt"
     )
-    assert second.joined[1] == first.published_commit
+    assert second.joined_issues[1] == first.published_commit
 
 
 async def test_push_that_arrives_after_the_merge_is_repeated_on_a_new_plan_branch(tmp_path):

@@ -60,7 +60,7 @@ async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_re
     async def answer(*_):
         return runs.Siblings((runs.Sibling("shop/web", web), runs.Sibling("other/Web", 9)))
 
-    monkeypatch.setattr(machine.parts.bot, "insist", answer)
+    monkeypatch.setattr(machine.parts.bot, "call_with_retry", answer)
     parts = replace(machine.parts, report=machine.events.append)
     assert [copy.name for copy in await siblings.SiblingFetcher(parts, "shop/api").fetch([1])] == [
         "web"

@@ -33,7 +33,8 @@ from bot.state.fold import evolve
 from bot.state import snapshot
 from bot.record.entry import CommittedEntry
 from tests.state.golden_log import golden_log
-print(snapshot.state_hash(evolve.fold_to(map(CommittedEntry.row, golden_log()), len(golden_log()))))
+rows = map(CommittedEntry.to_row, golden_log())
+print(snapshot.compute_state_hash(evolve.fold_entries_up_to(rows, len(golden_log()))))
 """
 
 

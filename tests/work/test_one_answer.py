@@ -230,9 +230,19 @@ def reversed_order(items: Any, work: Work) -> Any:
 
 
 BUGS: dict[str, tuple[object, str, object, str]] = {
-    "another order": (texts, "sort_out", reversed_order, "reply"),
-    "only direct work": (data, "scope", lambda plan, work: {*work.find_open_work(plan)}, "roll-up"),
-    "a stale board": (board, "affected", lambda items, *_: dict.fromkeys(items, False), "board"),
+    "another order": (texts, "group_by_status", reversed_order, "reply"),
+    "only direct work": (
+        data,
+        "find_remaining_items",
+        lambda plan, work: {*work.find_open_work(plan)},
+        "roll-up",
+    ),
+    "a stale board": (
+        board,
+        "find_affected_items",
+        lambda items, *_: dict.fromkeys(items, False),
+        "board",
+    ),
     "no follow-ups": (follow_up.FOLLOW_UPS, "rows", (), "roll-up|label"),
 }
 

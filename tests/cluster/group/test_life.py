@@ -167,7 +167,7 @@ def test_removed_etcd_leader_stops_even_when_peers_cannot_notify_it(
         ):
             leader = await group.wait_for_leader()
             (other,) = group.up.keys() - {leader}
-            monkeypatch.setattr("bot.cluster.mesh.connection.Link.send", lambda *_: False)
+            monkeypatch.setattr("bot.cluster.mesh.connection.PeerConnection.send", lambda *_: False)
             await asyncio.to_thread(
                 send_group_request, group.environment(other), "remove", name=leader
             )

@@ -77,7 +77,7 @@ def test_comment_deleted_by_a_bot_keeps_its_dependency_but_its_text_is_erased():
     assert harness.history.get_text(text) is None
 
     harness.say("anna", PULL, "/ecos status")
-    assert "**blocked**" in settle(harness).said(PULL)[-1]
+    assert "**blocked**" in settle(harness).list_reply_texts(PULL)[-1]
     harness.say("anna", PULL, "/ecos unlink FLUENCE#20")
     assert settle(harness).links() == set()
 

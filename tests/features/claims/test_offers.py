@@ -187,7 +187,7 @@ def test_upgrade_imports_skill_labels_of_existing_issues(monkeypatch: pytest.Mon
     before = AgentHarness()
     before.does(acts.AddLabel, "anna", CHORE, "docs")
     with monkeypatch.context() as older:
-        older.setattr("bot.github.objects.MarkedIssue.marks", lambda issue: Marks())
+        older.setattr("bot.github.objects.IssueWithLabels.extract_marks", lambda issue: Marks())
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 5)
         harness = AgentHarness(TEAM, store=before.world.store)
     assert harness.staff(FormTeam())["covered"] == []

@@ -46,10 +46,10 @@ KINDS = [
 
 def count_answers(*awake, command="/ecos status"):
     """Anna writes a command."""
-    before = len(awake[0].said(CHORE))
+    before = len(awake[0].list_reply_texts(CHORE))
     awake[0].say("anna", CHORE, command)
     run_together(*awake)
-    return len(awake[0].said(CHORE)) - before
+    return len(awake[0].list_reply_texts(CHORE)) - before
 
 
 def start_two(user, copied):
@@ -78,7 +78,7 @@ def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, c
     first.die()
     written = len(first.effects)
     assert count_answers(first, second, command="/ecos link #29 as part-of") == 1
-    assert not [call for call in first.effects[written:] if getattr(call, "writes", False)]
+    assert not [call for call in first.effects[written:] if getattr(call, "is_write", False)]
     assert not [warning for warning in first.warnings if warning.startswith("action ")]
 
     answers = first.list_reply_texts(CHORE)
@@ -88,7 +88,7 @@ def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, c
     assert [
         text for text in first.list_reply_texts(CHORE) if "has taken over" not in text
     ] == answers
-    assert any("#31" in text for text in first.shown(PLAN))
+    assert any("#31" in text for text in first.list_roll_up_texts(PLAN))
     assert (CHORE, "part-of", PLAN) in first.links()
     assert count_answers(first, second) == 1
 
@@ -325,10 +325,14 @@ def test_takeover_answers_only_commands_that_the_other_installation_left_unanswe
 
 
 def take_over_and_list_answers(installation, where=CHORE):
-    before = len(installation.said(where))
+    before = len(installation.list_reply_texts(where))
     take_over(installation)
     run_together(installation, duration=LATE_COMMAND_AGE + POLL_ROUND_MS)
-    return [text for text in installation.said(where)[before:] if "has taken over" not in text]
+    return [
+        text
+        for text in installation.list_reply_texts(where)[before:]
+        if "has taken over" not in text
+    ]
 
 
 @long

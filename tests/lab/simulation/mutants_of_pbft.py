@@ -53,24 +53,32 @@ BUGS = {
         "executed after votes",
         Lie.FORGE,
         ordering.handle_vote,
-        "not member.committee.authentic(vote)",
+        "not member.committee.is_authentic(vote)",
         "False",
     ),
     "a signer may repeat in a certificate": Bug(
         "executed after votes", Lie.FORGE, Committee.is_valid_certificate, "len(signers) == ", ""
     ),
     "the signatures of a certificate are not checked": Bug(
-        "executed after votes", Lie.FORGE, Committee.is_valid_certificate, "self.authentic", "bool"
+        "executed after votes",
+        Lie.FORGE,
+        Committee.is_valid_certificate,
+        "self.is_authentic",
+        "bool",
     ),
     "a proof is not checked": Bug(
         "no false accusation",
         Lie.FORGE,
         Committee.is_valid_proof,
-        "self.authentic(one) and self.authentic(other)",
-        "True",
+        "and self.is_authentic(first)\n        and self.is_authentic(second)",
+        "",
     ),
     "f + 1 votes are a quorum": Bug(
-        "same batches", Lie.EQUIVOCATE, Committee.__init__, "quorum(size)", "faulty(size) + 1"
+        "same batches",
+        Lie.EQUIVOCATE,
+        Committee.__init__,
+        "compute_quorum_size(size)",
+        "compute_max_faulty(size) + 1",
     ),
     "a vote is not synced": Bug(
         "disk before vote",
@@ -83,19 +91,23 @@ BUGS = {
         "disk before vote", Lie.OMIT, views.record_view_request, "sync=True", "sync=False"
     ),
     "a restart forgets the votes": Bug(
-        "one vote", Lie.OMIT, PbftMember._restore_from_storage, "self._read(Kind.PROMISE)", "()"
+        "one vote",
+        Lie.OMIT,
+        PbftMember._restore_from_storage,
+        "self._read_records(RecordKind.PROMISE)",
+        "()",
     ),
     "a view change leaves out what is prepared": Bug(
-        "committed is kept", Lie.OMIT, views.send_view_change, " or one.prepared", ""
+        "committed is kept", Lie.OMIT, views.send_view_change, " or slot.prepared", ""
     ),
     "a new view is not computed again": Bug(
-        "committed is kept", Lie.OMIT, views.handle_new_view, "votes != due or ", ""
+        "committed is kept", Lie.OMIT, views.handle_new_view, "votes != expected or ", ""
     ),
     "a checkpoint is not checked": Bug(
         "progress",
         Lie.CHECKPOINT,
         repair.handle_status,
-        " and member.committee.certifies(status.stable, Phase.CHECKPOINT)",
+        " and member.committee.is_valid_certificate(status.stable, Phase.CHECKPOINT)",
         "",
     ),
     "a backup prepares what it has not approved": Bug(
@@ -120,7 +132,7 @@ BUGS = {
         "approvals < ",
     ),
     "f refusals dispute a request": Bug(
-        "answers", Lie.COMPLAIN, approving._record_refusal, "faulty + 1", "faulty"
+        "answers", Lie.COMPLAIN, approving._record_refusal, "max_faulty + 1", "max_faulty"
     ),
     "a stamp is not checked": Bug(
         "stamps in bounds",
@@ -133,7 +145,7 @@ BUGS = {
         "executed once",
         Lie.REPEAT,
         executing._execute_batch,
-        "digest not in member.recent and ",
+        "digest not in member.recently_executed and ",
         "",
     ),
     "a restart forgets the executed requests": Bug(
@@ -147,13 +159,13 @@ BUGS = {
         "len(copies) >= ",
     ),
     "a proposal without texts is taken": Bug(
-        "texts are kept", Lie.TRANSFER, ordering.handle_batch, "one.complete", "True"
+        "texts are kept", Lie.TRANSFER, ordering.handle_batch, "request.is_complete", "True"
     ),
     "an executed batch stays among the votes": Bug(
         "texts are erased",
         Lie.TRANSFER,
         executing._execute_batch,
-        "member.store(Kind.HELD, seq, None, sync=False)",
+        "member.store_record(RecordKind.HELD, seq, None, sync=False)",
         "",
     ),
     "bytes that are no message raise an error": Bug(
@@ -167,14 +179,14 @@ BUGS = {
         "progress",
         Lie.CENSOR,
         views.check_view_timer,
-        "late or silent or lied or _is_passed_over(member)",
+        "late or silent or lied or _is_oldest_request_starved(member)",
         "silent or lied",
     ),
     "nothing is transferred": Bug(
         "progress",
         Lie.CENSOR,
         repair.send_missing_messages,
-        "0 <= status.executed < member.executed",
+        "0 <= status.executed < member.last_executed",
         "False",
     ),
     "a former executor may append": Bug(

@@ -101,7 +101,9 @@ def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarn
 def test_rollup_is_rewritten_when_writes_are_not_deferred_during_import(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("bot.orchestrator.sync.import_worker.ImportWorker.busy", lambda *_: False)
+    monkeypatch.setattr(
+        "bot.orchestrator.sync.import_worker.ImportWorker.should_delay_refresh", lambda *_: False
+    )
     harness = came(40)
 
     edits = [deed for deed in harness.iter_app_writes() if deed.kind == "comment-edited"]
@@ -408,7 +410,7 @@ def test_import_parks_text_that_crashes_parser_and_reads_rest_of_page(
 
 def test_unreadable_issue_is_parked_and_imported_on_retry() -> None:
     with pytest.MonkeyPatch.context() as patch:
-        plant_exception(patch, reader, "item_from", lambda issue: issue.title == "Work 2")
+        plant_exception(patch, reader, "convert_issue", lambda issue: issue.title == "Work 2")
         harness = came(4)
 
     assert list_parked_reasons(harness) == ["ZeroDivisionError while reading a page of issues"]

@@ -327,11 +327,11 @@ async def main():
     origin = FakeGitOrigin(pathlib.Path(sys.argv[1]))
     print("ready", flush=True)
     while True:
-        work, name = await origin.prepared(), os.urandom(4).hex()
+        work, name = await origin.open_prepared_workspace(), os.urandom(4).hex()
         (work.path / name).write_text(name)
         print(name, flush=True)
-        await work.collect()
-        async with work.testing():
+        await work.collect_changes()
+        async with work.discard_test_writes():
             (work.path / "litter").write_text("")
         await (publish_workspace(work) if name < "8" else work.remove())
 asyncio.run(main())
