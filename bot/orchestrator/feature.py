@@ -5,7 +5,7 @@ that it is about. ``bot/feature_list.py`` lists the features.
 """
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any
+from typing import Any, Generic
 
 from bot.commands.catalogue import COMMANDS
 from bot.commands.command_spec import CommandSpec
@@ -27,6 +27,7 @@ from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
 from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
+from bot.registry import Registry, Row
 from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
 from bot.state.fold.facts import FOLDS, Fold
@@ -35,6 +36,14 @@ from bot.state.maintained_aspects import MAINTAINED_ASPECTS, MaintainedAspect
 from bot.state.model import FEATURE_TABLE_NAMES
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId
+
+
+class Extension(Generic[Row]):
+    """Rows that a feature adds to a registry which it owns itself, or which a feature below it owns."""
+
+    def __init__(self, registry: Registry[Row], *rows: Row) -> None:
+        self.registry = registry
+        self.rows = rows
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +104,8 @@ class Feature:
     """What to do when the status of an item changes indirectly, through items that no single decision reads."""
     event_sources: tuple[EventSource, ...] = ()
     """The sources of the events that the feature publishes to other programs."""
+    extensions: tuple[Extension[Any], ...] = ()
+    """What the feature adds to the registries of features, such as a kind of draft."""
 
 
 def register_feature_rows(features: Sequence[Feature]) -> None:
@@ -139,3 +150,14 @@ def register_feature_rows(features: Sequence[Feature]) -> None:
     LAST_RULES.set_feature_rows(row for feature in features for row in feature.final_rules)
     FOLLOW_UPS.set_feature_rows(row for feature in features for row in feature.follow_ups)
     EVENT_SOURCES.set_feature_rows(row for feature in features for row in feature.event_sources)
+    _register_extensions(features)
+
+
+def _register_extensions(features: Sequence[Feature]) -> None:
+    """Fill the registries that features own, each with the rows of all ``features``."""
+    rows_by_registry: dict[Registry[Any], list[Any]] = {}
+    for feature in features:
+        for extension in feature.extensions:
+            rows_by_registry.setdefault(extension.registry, []).extend(extension.rows)
+    for registry, rows in rows_by_registry.items():
+        registry.set_feature_rows(rows)

@@ -97,9 +97,9 @@ async def test_queued_crew_job_reserves_no_budget_and_is_not_dispatched_after_er
             leader = replica.bot.replica.leader
             assert isinstance(leader, Leader)
             workers = leader._feature_workers
-            assert [
-                feature._reserved_budgets for feature in workers if isinstance(feature, DraftRunner)
-            ] == [{}]
+            first, *others = (worker for worker in workers if isinstance(worker, DraftRunner))
+            assert first._reserved_budgets == {}
+            assert all(other._reserved_budgets is first._reserved_budgets for other in others)
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
             assert (
                 await replica.bot.messaging.dispatchers["crews"].claim(WorkerInfo("w"), 0) is None

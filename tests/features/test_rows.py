@@ -6,6 +6,7 @@ from dataclasses import fields
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Command
 from bot.feature_list import FEATURES
+from bot.features.drafts.purposes import PURPOSES
 from bot.orchestrator import feature as declaration
 from bot.orchestrator.act.write_table import WRITE_KINDS
 from bot.orchestrator.feature import Feature
@@ -16,6 +17,7 @@ from bot.orchestrator.say.replies import MESSAGE_RENDERERS
 from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
 from bot.record.action import Action, Refresh
 from bot.record.detail import WriteDetail
+from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, OperatorSpoke
 from bot.record.message import Message
@@ -83,5 +85,11 @@ def test_every_field_of_a_feature_is_added_to_a_registry() -> None:
     filled = [registry.rows[len(registry.core) :] for registry in registries]
 
     for field in fields(Feature):
+        if field.name == "extensions":  # These registries belong to features. See the next test.
+            continue
         rows = tuple(row for feature in FEATURES for row in getattr(feature, field.name))
         assert rows in filled, field.name
+
+
+def test_each_purpose_of_a_draft_has_exactly_one_definition() -> None:
+    assert Counter(definition.purpose for definition in PURPOSES.rows) == Counter(DraftPurpose)

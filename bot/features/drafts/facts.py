@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.record.action import Aspect
+from bot.record.action import Action, Aspect
 from bot.record.detail import Detail, WriteDetail
 from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.record.fact import Fact
@@ -244,3 +244,9 @@ class SectionEnded(WriteDetail):
     """The detail of a receipt that holds the outcome of writing or removing a section."""
 
     end: SectionEnd
+
+
+class BodyEdit(Action):
+    """The base class of the actions that edit an issue's body outside of its sections."""
+
+    __slots__ = ()

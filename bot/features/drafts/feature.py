@@ -9,7 +9,7 @@ from bot.features.drafts.handlers import COMMAND_HANDLERS, REVERSALS
 from bot.features.drafts.log_descriptions import LOG_DESCRIPTIONS
 from bot.features.drafts.needs import NEEDS
 from bot.features.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.purposes import PURPOSES, SECTION_DEFINITIONS
 from bot.features.drafts.rule import decide_draft_inbound
 from bot.features.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
 from bot.features.drafts.texts import MESSAGE_RENDERERS, explain_drafts
@@ -19,7 +19,9 @@ from bot.features.drafts.watchers.section_updater import SectionUpdater
 from bot.features.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.drafts.write import MAINTAINED_ASPECTS, WRITES
 from bot.features.drafts.writers import draft_runner, earlier_answer
-from bot.orchestrator.feature import Feature
+from bot.features.drafts.writers.findings_writer import FindingsWriter
+from bot.features.drafts.writers.papers_writer import PapersWriter
+from bot.orchestrator.feature import Extension, Feature
 
 DRAFTS = Feature(
     commands=COMMAND_SPECS,
@@ -38,11 +40,14 @@ DRAFTS = Feature(
     final_rules=(refresh_affected_sections, close_ended_proposals),
     decision_inputs=(NEEDS, earlier_answer.NEEDS),
     workers=(
-        *dict.fromkeys(row.writer for row in PURPOSES.values()),
+        draft_runner.DraftRunner,
+        FindingsWriter,
+        PapersWriter,
         ProposalWatcher,
         SectionUpdater,
         SessionWatcher,
         MasterWatcher,
     ),
     event_sources=EVENTS,
+    extensions=(Extension(PURPOSES, *SECTION_DEFINITIONS),),
 )

@@ -19,7 +19,7 @@ from bot.features.drafts.facts import (
     SectionEnded,
 )
 from bot.features.drafts.messages import DraftProposed
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.session_quotes import list_sessions_awaiting_draft, make_notes_place
 from bot.features.drafts.table import (
     HANDLED_SESSIONS,
@@ -55,7 +55,7 @@ def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instan
     """Add the requested draft to the open drafts, with the closed sessions that wait for it."""
     sessions = (
         list_sessions_awaiting_draft(fact.item, branch)
-        if PURPOSES[fact.purpose].shows_session_notes
+        if get_purpose_definition(fact.purpose).shows_session_notes
         else ()
     )
     draft = Draft(
@@ -231,7 +231,7 @@ def _schedule_section_erasure(
 ) -> None:
     """Schedule the erasure of the stored texts of the section of ``item``, if that section shows notes of sessions."""
     section = SECTION_TABLES[purpose].of(branch).get(item)
-    if section is not None and PURPOSES[purpose].shows_session_notes:
+    if section is not None and get_purpose_definition(purpose).shows_session_notes:
         _schedule_notes_erasure(branch, section.draft, make_notes_place(section.draft, item), index)
 
 

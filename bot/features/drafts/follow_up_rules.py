@@ -9,7 +9,7 @@ from operator import itemgetter
 from bot.features.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
 from bot.features.drafts.handlers import is_draft_stale
 from bot.features.drafts.proposal_closing import CloseProposal
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, get_seen_marks
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
@@ -95,7 +95,7 @@ def close_ended_proposals(
 
 def _was_approved(draft_id: DraftId, ended_draft: Draft, state: State) -> bool:
     """Return whether the draft that has just ended did so by being approved."""
-    if (effect := PURPOSES[ended_draft.purpose].effect) is not None:
+    if (effect := get_purpose_definition(ended_draft.purpose).effect) is not None:
         return effect.find_last_approved(ended_draft.item, state) == draft_id
     section = SECTION_TABLES[ended_draft.purpose].of(state).get(ended_draft.item)
     return section is not None and section.draft == draft_id

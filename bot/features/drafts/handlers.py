@@ -11,7 +11,7 @@ from hashlib import sha256
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Remark
 from bot.features.drafts import needs
-from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
+from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.drafts.facts import (
     SECTION_ASPECTS,
     AutoUpdateStopped,
@@ -25,7 +25,6 @@ from bot.features.drafts.facts import (
     SectionEnd,
     SectionEnded,
 )
-from bot.features.drafts.lines import rules as lines
 from bot.features.drafts.messages import (
     AutoUpdateEnded,
     AutoUpdateRefused,
@@ -35,8 +34,7 @@ from bot.features.drafts.messages import (
     NoFindings,
     SectionRemoved,
 )
-from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.split.texts import SplitNotBegun
+from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, list_open_drafts
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -56,7 +54,7 @@ from bot.record.observed import Hindrance
 from bot.record.text import Span
 from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
-from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, ItemKind, ItemState, Permission
+from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, Permission
 
 AUTO_UPDATE_PERMISSION = Permission.MAINTAIN
 """The permission that is needed to start or stop the automatic updates of a section."""
@@ -75,13 +73,13 @@ def make_draft_id(cause: str, item: IssueId) -> DraftId:
 
 def _handle_research(command: Research, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Handle `/ecos research` by requesting a draft of a bibliography."""
-    domain = _locate_remark(command.domain, speaker)
-    return _handle_docs(
+    domain = locate_remark(command.domain, speaker)
+    return handle_docs(
         Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain
     )
 
 
-def _locate_remark(remark: Remark | None, speaker: Speaker) -> Span | str:
+def locate_remark(remark: Remark | None, speaker: Speaker) -> Span | str:
     """Return the span of a command's free text in its comment, or the text itself if it was typed on the terminal.
 
     A span is stored instead of the words, so that they are erased with the comment.
@@ -91,19 +89,7 @@ def _locate_remark(remark: Remark | None, speaker: Speaker) -> Span | str:
     return Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
 
 
-def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Handle `/ecos split` by requesting a draft of a split. Only an open issue can be split."""
-    item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
-    if isinstance(item, MistakeNoted):
-        return CommandAnswer(item)
-    snapshot = situation.known.items[item]
-    if (snapshot.kind, snapshot.state) != (ItemKind.ISSUE, ItemState.OPEN):
-        return CommandAnswer(SplitNotBegun())
-    wish = _locate_remark(command.wish, speaker)
-    return _handle_docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish)
-
-
-def _handle_docs(
+def handle_docs(
     command: Docs,
     speaker: Speaker,
     situation: Situation,
@@ -115,8 +101,9 @@ def _handle_docs(
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     is_lasting = command.auto or command.stop or command.tick
-    is_about_ticking = command.tick or (command.stop and command.purpose is DraftPurpose.LINES)
-    if is_lasting and not (is_about_ticking or PURPOSES[command.purpose].allows_auto_update):
+    definition = get_purpose_definition(DraftPurpose.LINES if command.tick else command.purpose)
+    switch_ticking = definition.switch_ticking if command.tick or command.stop else None
+    if is_lasting and not (switch_ticking or definition.allows_auto_update):
         return CommandAnswer(AutoUpdateRefused(command.purpose))
     needed_permission = AUTO_UPDATE_PERMISSION if is_lasting else Permission.TRIAGE
     right = get_speaker_right(item.repo, speaker, situation)
@@ -127,16 +114,14 @@ def _handle_docs(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, command_name, permission_name)
         )
     by = Provenance(speaker.provenance.by, speaker.provenance.login, right)
-    if is_about_ticking:
-        return lines.switch_ticking(item, None if command.stop else by, situation.known)
+    if switch_ticking:
+        return switch_ticking(item, None if command.stop else by, situation.known)
     if command.stop:
         section = SECTION_TABLES[command.purpose].of(situation.known).get(item)
         had_auto_update = section is not None and section.auto is not None
         facts = (AutoUpdateStopped(item, command.purpose, by),) if had_auto_update else ()
         return CommandAnswer(AutoUpdateEnded(item, news=had_auto_update), facts)
-    if PURPOSES[command.purpose].shows_session_notes and not list_item_sessions(
-        item, situation.known
-    ):
+    if definition.shows_session_notes and not list_item_sessions(item, situation.known):
         return CommandAnswer(NoFindings())
     open_ids = [*list_open_drafts(item, situation.known, command.purpose)]
     if speaker.was_answered:
@@ -249,7 +234,7 @@ def decide_approval(
     if (mistake := _check_proposal_showed_draft(draft_id, at, situation)) is not None:
         return mistake
     approved = DraftApproved(draft_id, draft.body, by, at)
-    effect = PURPOSES[draft.purpose].effect
+    effect = get_purpose_definition(draft.purpose).effect
     effect_result = effect.approve(approved, situation) if effect else ()
     return (
         effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
@@ -284,7 +269,9 @@ def is_draft_stale(draft_id: DraftId, situation: Situation) -> bool:
     """
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     is_quotation_erased = QuotationErased(draft_id) in situation.observed.details
-    return is_quotation_erased or PURPOSES[draft.purpose].is_stale(draft, situation.known)
+    return is_quotation_erased or get_purpose_definition(draft.purpose).is_stale(
+        draft, situation.known
+    )
 
 
 def _resolve_target_draft(
@@ -318,11 +305,6 @@ def _describe_docs_subject(command: Docs) -> CommandSubject:
     )
 
 
-def _describe_split_subject(command: Split) -> CommandSubject:
-    """Say that a `/ecos split` which is read late does not run if its issue was closed or edited since."""
-    return CommandSubject((command.issue,), (Hindrance.CLOSED, Hindrance.EDITED))
-
-
 def _describe_approval_subject(command: Approve) -> CommandSubject:
     """Say that an approval which is read late does not run if the item was closed or edited, or the draft
     rejected, since.
@@ -339,20 +321,13 @@ def _describe_approval_subject(command: Approve) -> CommandSubject:
 COMMAND_HANDLERS = (
     CommandHandler(
         Docs,
-        _handle_docs,
+        handle_docs,
         elsewhere=needs.list_other_target_repos,
         in_order=True,
         subject=_describe_docs_subject,
     ),
     CommandHandler(
         Research, _handle_research, elsewhere=needs.list_other_target_repos, in_order=True
-    ),
-    CommandHandler(
-        Split,
-        _handle_split,
-        elsewhere=needs.list_other_target_repos,
-        in_order=True,
-        subject=_describe_split_subject,
     ),
     CommandHandler(
         Approve,
@@ -380,7 +355,7 @@ def _list_undoable_section(
     ):
         return
     if SectionEnded(SectionEnd.THEIRS) not in last_write.details:
-        yield UndoableAct(item, PURPOSES[purpose].undo_name, last_write.at)
+        yield UndoableAct(item, get_purpose_definition(purpose).undo_name, last_write.at)
 
 
 def _undo_section(

@@ -28,7 +28,7 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.proposal_closing import ProposalClosed
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.purposes import get_purpose_definition
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.draft import DraftPurpose, PapersChecked
 
@@ -130,7 +130,7 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
         case SectionDeclined(item, by, purpose):
             return (
                 f"{format_provenance(by)} had ecos remove the "
-                f"{PURPOSES[purpose].undo_name} of {log.format_item(item)}"
+                f"{get_purpose_definition(purpose).undo_name} of {log.format_item(item)}"
             )
 
 

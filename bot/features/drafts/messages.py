@@ -1,4 +1,4 @@
-"""Defines the messages about drafts. ``texts.py`` renders them."""
+"""Defines the messages about drafts. ``texts.py`` renders them, except that splits render ``WishNeedsModel``."""
 
 from typing import ClassVar
 
@@ -107,3 +107,10 @@ class NoFindings(Message):
 
     unheard: int = 0
     """The number of replicas that may have more notes."""
+
+
+@kind("split-wish-needs-model")
+class WishNeedsModel(Message):
+    """Says that no model could read the words after `/ecos split`. An open proposal stays."""
+
+    failed: ClassVar[bool] = True

@@ -39,9 +39,9 @@ from bot.features.drafts.messages import (
     DraftSettled,
     NoBibliography,
     NoFindings,
+    WishNeedsModel,
 )
 from bot.features.drafts.session_quotes import list_sessions_awaiting_draft
-from bot.features.drafts.split.texts import WishNeedsModel
 from bot.features.drafts.table import (
     OPEN_DRAFTS,
     SECTION_TABLES,

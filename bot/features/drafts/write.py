@@ -5,9 +5,9 @@ The whole section is removed when one of the repositories that it names may not 
 
 from dataclasses import replace
 
+from bot.features.drafts.body_edits import find_earliest_body_write_time
 from bot.features.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
-from bot.features.drafts.lines.write import find_earliest_body_write_time
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.section import SectionWritePlan, settle_section, write_section
 from bot.features.drafts.table import SECTION_TABLES, Section
 from bot.features.drafts.texts import TEXTS
@@ -67,7 +67,8 @@ def _does_section_exist(done: Done) -> bool | None:
 
 
 def _describe_section_write(action: Refresh, log: LogFormatter) -> str:
-    return f"update the {PURPOSES[DraftPurpose(action.aspect)].undo_name} of {log.format_item(action.item)}"
+    section = get_purpose_definition(DraftPurpose(action.aspect)).undo_name
+    return f"update the {section} of {log.format_item(action.item)}"
 
 
 MAINTAINED_ASPECTS = tuple(

@@ -33,6 +33,7 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
 from bot.orchestrator.runtime.text_cache import TextCache
 from bot.record.action import Refresh
+from bot.record.draft import ModelUsage
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.inbound import (
     Inbound,
@@ -49,7 +50,17 @@ from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.state.repo_settings import find_master_issues
 from bot.system.notifier import Notifier
-from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
+from bot.vocabulary import (
+    DraftId,
+    Duration,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    RepoId,
+    Term,
+    TextId,
+)
 
 ERASING_INBOUNDS = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """The types of inbounds after which texts may be erased."""
@@ -160,6 +171,9 @@ class Context:
         pending work is in the log.
         """
         self.scheduler.cancel(persistent=persistent)
+        if persistent:
+            self.reserved_model_budgets: dict[DraftId, ModelUsage] = {}
+            """What each draft that is being written may use of the day's budget for models."""
         self._watches: list[_Watch] = []
         self.active_since = self.now
         self.locks = StateKeyLocks(self.scheduler)

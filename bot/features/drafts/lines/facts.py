@@ -4,11 +4,10 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import ClassVar
 
-from bot.features.drafts.facts import Cited
+from bot.features.drafts.facts import BodyEdit, Cited
 from bot.features.drafts.stamps import compute_text_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.frozen import dataclass, replace
-from bot.record.action import Action
 from bot.record.detail import Detail
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, PlanEntry
@@ -47,7 +46,7 @@ def map_boxes_by_entry_start(entries: Iterable[PlanEntry]) -> dict[int, tuple[Bo
 
 
 @kind("edit-lines")
-class EditLines(Action):
+class EditLines(BodyEdit):
     """The action that writes ``text`` into an issue's description, if the description is still ``over``."""
 
     item: IssueId

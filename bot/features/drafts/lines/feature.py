@@ -1,7 +1,18 @@
 """Declares the rules, folds, writes and workers that edits of a plan's lines add to the core."""
 
-from bot.features.drafts.lines import facts, needs, rules, texts, worker, write
-from bot.orchestrator.feature import Feature
+from bot.features.drafts.lines import facts, needs, rules, runner, texts, worker, write
+from bot.features.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
+from bot.features.drafts.stamps import has_cited_item_changed
+from bot.orchestrator.feature import Extension, Feature
+from bot.record.draft import DraftPurpose
+
+_PURPOSE = PurposeDefinition(
+    DraftPurpose.LINES,
+    is_stale=has_cited_item_changed,
+    undo_name="lines",
+    effect=ApprovalEffect(rules.approve_line_edits, rules.get_last_approved_lines_draft),
+    switch_ticking=rules.switch_ticking,
+)
 
 PLAN_LINES = Feature(
     folds=facts.FOLDS,
@@ -15,5 +26,6 @@ PLAN_LINES = Feature(
     rules=(rules.decide_lines_inbound,),
     final_rules=(rules.list_new_edit_actions,),
     decision_inputs=(needs.NEEDS,),
-    workers=(worker.LineWorker,),
+    workers=(runner.LinesRunner, worker.LineWorker),
+    extensions=(Extension(PURPOSES, _PURPOSE),),
 )

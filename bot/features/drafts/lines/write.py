@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.features.drafts.facts import SECTION_ASPECTS
+from bot.features.drafts.body_edits import find_earliest_body_write_time
 from bot.features.drafts.lines import diff
 from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.lines.texts import TEXTS
@@ -12,12 +12,8 @@ from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import GivenUp, Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
-from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import Action, Refresh
-from bot.state.pending import is_beyond_clock_skew
 from bot.text.section import hash_section_content
-from bot.vocabulary import Instant
 
 
 async def write_edited_lines(task: Task) -> WriteResult:
@@ -47,32 +43,6 @@ async def write_edited_lines(task: Task) -> WriteResult:
     if not isinstance(written, Success):
         return classify_failure_with_quiet_period(task, written)
     return replace(done, status=written.status, already=False, request_id=written.request_id)
-
-
-def find_earliest_body_write_time(action: Refresh | EditLines, context: Context) -> Instant:
-    """Return the earliest time at which ``action`` may write the issue's body.
-
-    It must wait while another write of the description may still take effect, since each write sends the
-    whole body.
-    """
-    quiet_times = (
-        pending.last_attempt + 2 * context.limits.timeouts.quiet_period
-        for pending in context.state.outbox.values()
-        if pending.last_attempt
-        and _writes_same_body(pending.action, action)
-        and not is_beyond_clock_skew(pending.last_attempt, context.now)
-    )
-    return Instant(max(quiet_times, default=0))
-
-
-def _writes_same_body(other: Action, action: Action) -> bool:
-    """Return whether ``other`` is a different action that writes the body of the same issue as ``action``."""
-    is_section_write = isinstance(other, Refresh) and other.aspect in SECTION_ASPECTS.values()
-    return (
-        (is_section_write or isinstance(other, EditLines))
-        and other != action
-        and other.item == action.item
-    )
 
 
 def _attach_texts(task: Task, action: EditLines, audience: Audience) -> Task:

@@ -28,18 +28,15 @@ from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.vocabulary import DraftId
 
 
-class CrewRunner(DraftRunner):
-    """The ``DraftRunner`` that also writes splits.
+class SplitRunner(DraftRunner):
+    """The worker that writes the drafts of splits."""
 
-    Splits share the day's budget with the other drafts, so one runner writes them all.
-    """
+    purpose = DraftPurpose.SPLIT
+    further_purposes = ()
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._lookups: dict[DraftId, SplitLookups] = {}
-
-    def _handles_purpose(self, purpose: DraftPurpose) -> bool:
-        return purpose is DraftPurpose.SPLIT or super()._handles_purpose(purpose)
 
     def _watch_requests(self) -> Signal:
         return self._context.watch_state(SPLITS.of, super()._watch_requests())
@@ -50,17 +47,16 @@ class CrewRunner(DraftRunner):
         Until then it is not known which lines of the plan have work.
         """
         last_split = SPLITS.of(self._context.state).get(draft.item)
-        return not (draft.purpose is DraftPurpose.SPLIT and last_split and last_split.underway)
+        return not (last_split and last_split.underway)
 
     async def _write_draft(self, name: DraftId) -> None:
         draft = self._get_unwritten_draft(name)
-        if draft is not None and draft.purpose is DraftPurpose.SPLIT:
-            try:
-                await self._write_split(name, draft)
-            finally:
-                self._lookups.pop(name, None)
-        else:
-            await super()._write_draft(name)
+        if draft is None:
+            return
+        try:
+            await self._write_split(name, draft)
+        finally:
+            self._lookups.pop(name, None)
 
     async def _log_agent_step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
         """Log a step of the crew. After the planner's first step, also log which files it read, since it

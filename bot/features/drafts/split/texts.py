@@ -9,6 +9,7 @@ from bot.crews.proposal import (
     MAX_PROPOSED_ISSUES,
     MAX_PROPOSED_TITLE_LENGTH,
 )
+from bot.features.drafts.messages import WishNeedsModel
 from bot.features.drafts.split.comment import join_field_names
 from bot.features.drafts.split.facts import SPLITS, Part
 from bot.frozen import dataclass
@@ -50,13 +51,6 @@ class SplitRefused(Message):
 @kind("split-not-begun")
 class SplitNotBegun(Message):
     """Says that the item cannot be split, since it is not an open issue."""
-
-    failed: ClassVar[bool] = True
-
-
-@kind("split-wish-needs-model")
-class WishNeedsModel(Message):
-    """Says that no model could read the words after `/ecos split`. An open proposal stays."""
 
     failed: ClassVar[bool] = True
 

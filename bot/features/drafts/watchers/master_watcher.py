@@ -7,7 +7,7 @@ nothing about hidden items. Both sides of the comparison are in the state, so th
 from bot.features.drafts import stamps
 from bot.features.drafts.facts import Mark
 from bot.features.drafts.inbounds import DraftOutdated, MastersSeen
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.stamps import has_outdated_quotation
 from bot.features.drafts.table import (
     OPEN_DRAFTS,
@@ -184,7 +184,7 @@ def _is_draft_outdated(draft: Draft, current_marks: tuple[Mark, ...], readers: A
     """
     item = draft.item
     state = readers.state
-    if PURPOSES[draft.purpose].is_stale(draft, state) or has_outdated_quotation(
+    if get_purpose_definition(draft.purpose).is_stale(draft, state) or has_outdated_quotation(
         draft, state, readers.words
     ):
         return True

@@ -7,6 +7,7 @@ replaces its bookings by the real cost; if the crew fails or dies, they stay.
 
 import dataclasses
 from collections.abc import Awaitable, Callable
+from typing import ClassVar
 
 from bot.crews import strict_json
 from bot.crews.brief import Brief
@@ -16,10 +17,8 @@ from bot.crews.proposal import Question
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen
-from bot.features.drafts.lines.proposal import render_lines_proposal
 from bot.features.drafts.stamps import list_source_items, stamp_items
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
-from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers import master_progress, plan_comparison
 from bot.features.drafts.writers.briefing import build_brief
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
@@ -91,21 +90,25 @@ LOG_DESCRIPTIONS = (
 
 
 class DraftRunner(DraftWriter):
-    """The worker that writes the drafts that need a crew, within the budgets of the draft and of the day."""
+    """The worker that writes the drafts that need a crew, within the budgets of the draft and of the day.
+
+    It writes sections. The features above this one subclass it for their own purposes.
+    """
 
     purpose = DraftPurpose.LINK_THEORY
+    further_purposes: ClassVar[tuple[DraftPurpose, ...]] = tuple(REPORT_CLASSES)
+    """The purposes that the runner writes besides ``purpose``."""
     persistent = True
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._reserved_budgets: dict[DraftId, ModelUsage] = {}
-        """What each draft may use of the day's budget."""
+        self._reserved_budgets = context.reserved_model_budgets
+        """What each draft may use of the day's budget. All runners share this."""
         self._bookings: dict[DraftId, tuple[int, ModelUsage]] = {}
         """For each draft, the day and the amount that its current crew run has booked since the last step."""
 
     def _handles_purpose(self, purpose: DraftPurpose) -> bool:
-        """Accept all purposes that need a crew, since they share the day's budget."""
-        return purpose in (self.purpose, DraftPurpose.LINES, *REPORT_CLASSES)
+        return purpose in (self.purpose, *self.further_purposes)
 
     async def _write_or_end_draft(self, name: DraftId) -> None:
         try:
@@ -123,7 +126,7 @@ class DraftRunner(DraftWriter):
             await self._log_brief(name, draft)
         finished = await self._run_crew(name)
         draft, crew_brief = self._require_draft_and_brief(name)
-        markdown, cites = self._render_section(draft, crew_brief, finished)
+        markdown, cites = self._render_draft(draft, crew_brief, finished)
         body = self._make_stored_text(markdown, draft.item)
         report = CrewReported(
             name,
@@ -137,7 +140,7 @@ class DraftRunner(DraftWriter):
         )
         await self._log_report(report, (body,))
 
-    def _render_section(
+    def _render_draft(
         self, draft: Draft, crew_brief: Brief, finished: Finished
     ) -> tuple[str, tuple[IssueId, ...]]:
         """Return the text of the draft and the items that it cites. Raise ``NoDraft`` if there is nothing to
@@ -150,14 +153,6 @@ class DraftRunner(DraftWriter):
             if text is None:
                 raise NoDraft(CrewFault.EMPTY)
             return text, tuple(sorted(report.cited_items))
-        if draft.purpose is DraftPurpose.LINES:
-            signature = plan_comparison.render_signature(TEXTS[crew_brief.language], finished)
-            if (
-                edits := render_lines_proposal(crew_brief, finished.pairs, signature, audience)
-            ) is None:
-                fault = None if finished.pairs else finished.fault  # a model might have found work
-                raise NoDraft(fault or CrewFault.EMPTY, finished.trouble)
-            return edits
         crew_findings = compute_findings(
             crew_brief, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE
         )
