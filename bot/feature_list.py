@@ -12,9 +12,6 @@ from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
-from bot.features.drafts.lines.feature import PLAN_LINES
-from bot.features.drafts.plan_files.feature import PLAN_FILES
-from bot.features.drafts.split.feature import SPLITTING
 from bot.features.folding.feature import FOLDING
 from bot.features.imports.feature import IMPORTS
 from bot.features.labels.feature import LABELS
@@ -22,7 +19,9 @@ from bot.features.links.feature import LINKS
 from bot.features.merging.feature import MERGING
 from bot.features.mute.feature import MUTE
 from bot.features.native.feature import NATIVE
+from bot.features.plan_files.feature import PLAN_FILES
 from bot.features.plan_finder.feature import PLAN_FINDER
+from bot.features.plan_lines.feature import PLAN_LINES
 from bot.features.plans.feature import PLANS
 from bot.features.polling.feature import POLLING
 from bot.features.readers.feature import READERS
@@ -30,6 +29,7 @@ from bot.features.rollup.feature import ROLLUP
 from bot.features.runs.comment.feature import RUN_COMMENT_FEATURE
 from bot.features.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.sessions.feature import SHARING
+from bot.features.split.feature import SPLITTING
 from bot.features.standing_back.feature import STANDING_BACK
 from bot.features.suggestions.feature import SUGGESTIONS
 from bot.features.undo.feature import UNDO

@@ -24,10 +24,9 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.rules import identify_wait_for_person
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION, split_file
-from bot.features.drafts.split.lookups import list_lines_without_work
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, split_file
 from bot.features.runs.facts import LimitsCalled
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.requesting import (
@@ -37,6 +36,7 @@ from bot.features.runs.service.requesting import (
     request_run,
     set_run_together,
 )
+from bot.features.split.lookups import list_lines_without_work
 from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import CommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted

@@ -3,9 +3,9 @@
 import pytest
 
 from bot.dashboard.pages.drafts import render_markdown
-from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.yjs.store import EditStore
+from bot.features.split.facts import SPLITS
 from bot.lab.sandbox import acts
 from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.payload import Received
@@ -13,9 +13,9 @@ from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.drafts.lines_harness import Plan
-from tests.features.drafts.split.split_harness import HERE, PLAN, WAZAA, SplitHarness
+from tests.features.plan_lines.lines_harness import Plan
 from tests.features.polling.harness import PollingHarness
+from tests.features.split.split_harness import HERE, PLAN, WAZAA, SplitHarness
 
 APPROVE = "/actions/approve"
 long = pytest.mark.long

@@ -15,16 +15,16 @@ from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
 from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
-from bot.features.drafts.lines.facts import EditLines
-from bot.features.drafts.plan_files.rules import FilePlan
 from bot.features.drafts.proposal_closing import CloseProposal
 from bot.features.drafts.section import SectionWritePlan
-from bot.features.drafts.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.folding.write import Minimize
 from bot.features.native.facts import Mirror
+from bot.features.plan_files.rules import FilePlan
+from bot.features.plan_lines.facts import EditLines
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.rollup.pin import PinEnd, PinPlan
 from bot.features.runs.comment.feature import RUN_COMMENT
+from bot.features.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.github.port import Call
 from bot.github.writes import marker
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion

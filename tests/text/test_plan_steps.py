@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.drafts.split.plan_header import find_awaited_plans, is_plan
+from bot.features.split.plan_header import find_awaited_plans, is_plan
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.text.entries import Outline
 from bot.text.relations import build_grammar

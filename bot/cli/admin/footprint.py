@@ -11,10 +11,10 @@ from bot.features.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign
 from bot.features.drafts.facts import SECTION_ASPECTS
 from bot.features.drafts.proposal_closing import CloseProposal, ProposalClosed
-from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.runs.comment.feature import RUN_COMMENT
+from bot.features.split.writes import FilePart
 from bot.github.writes.new_issue import IssueFiled
 from bot.log.history import HistoryReader
 from bot.record import codec

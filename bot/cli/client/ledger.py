@@ -15,7 +15,7 @@ from bot.config.programs import refuse_git_tracked_folder
 from bot.config.settings import build_github_web_url
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.drafts.plan_files.scan_view import add_filed_issues
+from bot.features.plan_files.scan_view import add_filed_issues
 from bot.log.file_guard import raise_if_ledger_lost
 from bot.log.history import HistoryReader
 from bot.log.memory import MemoryHistory

@@ -8,9 +8,9 @@ from urllib.parse import unquote
 from bot.cli.client.targets import find_checkout_repository, parse_target
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
 from bot.errors import Misconfigured, UserMistake
-from bot.features.drafts.plan_files.arguments import FileNamed
-from bot.features.drafts.plan_files.plan_text import build_plan_text
-from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.arguments import FileNamed
+from bot.features.plan_files.plan_text import build_plan_text
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 
 _FILE_URL = re.compile(
     r"(?P<repository>(?:https?://[^/]+|[\w-]+\.[\w.-]+)/[^/]+/[^/]+)/(?:blob|raw|blame|edit|tree)/"

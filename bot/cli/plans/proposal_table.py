@@ -4,7 +4,7 @@ import re
 
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown, show_table
-from bot.features.drafts.split import comment
+from bot.features.split import comment
 
 _MERMAID_GRAPH = re.compile(
     r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL

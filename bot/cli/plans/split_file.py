@@ -13,8 +13,8 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
-from bot.features.drafts.plan_files.arguments import FileConfirmed, FileNamed, Preview
-from bot.features.drafts.plan_files.operations import PREVIEW, WRITE
+from bot.features.plan_files.arguments import FileConfirmed, FileNamed, Preview
+from bot.features.plan_files.operations import PREVIEW, WRITE
 from bot.system.terminal import get_program_name, shell_join
 
 OPTIONS = (

@@ -19,10 +19,10 @@ from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.drafts.session_quotes import are_quotes_outdated
-from bot.features.drafts.split import comment
-from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import can_be_approved
+from bot.features.split import comment
+from bot.features.split.inheritance import inherit_needs
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import DraftId
 

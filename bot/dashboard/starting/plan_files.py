@@ -6,9 +6,9 @@ from urllib.parse import urlencode
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, NotFound, PageData, Viewer
 from bot.dashboard.translation import message
-from bot.features.drafts.plan_files.master_issue import list_master_issues, make_file_key
-from bot.features.drafts.plan_files.refusal import FileRefusalReason
-from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION
+from bot.features.plan_files.master_issue import list_master_issues, make_file_key
+from bot.features.plan_files.refusal import FileRefusalReason
+from bot.features.plan_files.service.writing import REQUIRED_PERMISSION
 from bot.features.plan_finder.report import describe_plan_file, list_plan_files
 from bot.vocabulary import IssueId, RepoId
 

@@ -8,11 +8,11 @@ import pytest
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools.arguments import Claim, Context, Discovered
-from bot.features.drafts.split import recognition
-from bot.features.drafts.split.origin import parse_split_origin
-from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.links.order import OVERRULED_PREDECESSORS
+from bot.features.split import recognition
+from bot.features.split.origin import parse_split_origin
+from bot.features.split.writes import FilePart
 from bot.github.own.seal import append_seal
 from bot.github.writes.marker import build_counted_commands_mark, build_reply_marker
 from bot.lab.sandbox import acts

@@ -1,0 +1,25 @@
+"""Defines the operations of `ecos split FILE`. Only the operator can call them; no agent can."""
+
+from bot.api.operation import Effect, Handler, HandlerParts, Operation
+from bot.features.plan_files.arguments import FileConfirmed, FileNamed, Preview
+
+
+def _build_preview_handler(parts: HandlerParts) -> Handler[FileNamed, Preview]:
+    from bot.features.plan_files.service.handlers import preview_file
+
+    return preview_file
+
+
+def _build_write_handler(parts: HandlerParts) -> Handler[FileConfirmed, str]:
+    from functools import partial
+
+    from bot.api.calls import Calls
+    from bot.features.plan_files.service.handlers import write_confirmed_file
+
+    return partial(write_confirmed_file, parts[Calls])
+
+
+PREVIEW = Operation(
+    "plan_files.preview", FileNamed, Preview, _build_preview_handler, Effect.READS, slow=True
+)
+WRITE = Operation("plan_files.write", FileConfirmed, str, _build_write_handler, slow=True)

@@ -1,0 +1,79 @@
+"""Turns the text of a plan file into the title and text of its master issue, or refuses it. Pure."""
+
+import re
+from pathlib import PurePosixPath
+
+from bot.features.plan_files.arguments import PlanText
+from bot.features.plan_files.defusing import defuse_markdown, defuse_title
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
+from bot.features.split.plan_header import is_plan
+from bot.github.writes.marker import hash_text
+from bot.text.hidden_text import strip_terminal_escapes
+from bot.text.markdown.document import Block
+from bot.text.markdown.lists import find_heading_level, render_visible_piece
+from bot.text.markdown.reader import parse_markdown
+from bot.text.plain import to_plain_line
+from bot.text.plan.front_matter import read_front_matter
+from bot.text.secrets import SecretScanner
+
+MAX_FILE_TITLE_CHARS = 200
+"""The maximum length of a title that is taken from the file, in code points."""
+MAX_GITHUB_TITLE_CHARS = 256
+"""The maximum length of a title that GitHub accepts, in code points."""
+_LINE_MARKER = re.compile(
+    r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE
+)
+"""Matches the marker that begins a heading or a list entry.
+
+A French keyboard easily puts a no-break space after it, and then Markdown does not recognise it.
+"""
+
+
+def build_plan_text(path: str, content: str) -> PlanText:
+    """Turn the ``content`` of a plan file into the title and text of its master issue, shortened if it is too long.
+
+    ``path`` must use slashes, and ``content`` line feeds. Raises UserMistake if the file is not a plan.
+    """
+    content = SecretScanner().mask(strip_terminal_escapes(content))
+    content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
+    text = defuse_markdown(content)
+    version = hash_text(text)
+    is_outline = not fits_in_issue(text)
+    if is_outline:
+        text = reduce_to_outline(text)
+    is_cut = not fits_in_issue(text)
+    if is_cut:
+        text = defuse_markdown(cut_to_fit(text))
+    if not is_plan(text):
+        raise FileRefused(
+            path,
+            FileRefusalReason.NO_PLAN,
+            "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
+            'under a heading such as "Tasks". Templates and records of decisions are not plans',
+        )
+    title = to_plain_line(
+        defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS
+    )
+    return PlanText(title, text, version, is_outline, is_cut)
+
+
+def _choose_title(path: PurePosixPath, content: str) -> str:
+    """Choose the issue's title: the one in the front matter, or else the first top-level heading, or else the
+    file's name.
+
+    Some tools call each plan ``tasks.md`` and give it the same heading, so such a file is named after its
+    folder.
+    """
+    front_matter = read_front_matter(content)
+    if title := to_plain_line(front_matter.get("title"), MAX_FILE_TITLE_CHARS):
+        return title
+    if path.stem == "tasks" and path.parent.name:
+        return to_plain_line(path.parent.name, MAX_FILE_TITLE_CHARS)
+    content = content[front_matter.span.stop :]
+    for line in parse_markdown(content).lines:
+        if line.block is Block.HEADING and find_heading_level(line, content) == 1:
+            words = "".join(render_visible_piece(piece, content) for piece in line.pieces)
+            if title := to_plain_line(words, MAX_FILE_TITLE_CHARS):
+                return title
+    return to_plain_line(path.stem, MAX_FILE_TITLE_CHARS) or "Plan"

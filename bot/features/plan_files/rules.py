@@ -1,0 +1,145 @@
+"""Decides that the master issue of a file is opened or updated, and opens it exactly once."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from bot.features.plan_lines.rules import decide_description_rewrite
+from bot.github import listing
+from bot.github.objects import IssueWithLabels, parse_shape, to_actor
+from bot.github.writes.classify import Success, fetch_pages_and_classify, postpone_or_give_up
+from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
+from bot.github.writes.task import Performed, Task, WriteResult
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.action import Action
+from bot.record.detail import Details
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import Actor, FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.payload import Done
+from bot.state.feature_tables.plans import TRACKED_MASTERS
+from bot.state.fold.receipts import ReceiptHandler
+from bot.state.keys import make_item_key
+from bot.state.model import State
+from bot.state.pending import PendingAction
+from bot.text.plan.source_mark import parse_source_mark
+from bot.vocabulary import Index, Instant, IssueId, TextId
+
+
+@kind("plan-file-read")
+class PlanFileRead(FeatureInbound):
+    """Requests that the master issue of a plan file is opened or updated with the description ``body``."""
+
+    item: IssueId
+    """The master issue. Its number is 0 if the issue is new."""
+    by: Actor
+    """The person who asks, and who may write in the issue's repository."""
+    title: TextId
+    body: TextId
+    over: TextId | None = None
+    """The description that ``body`` replaces. None means that a new issue with ``title`` is opened."""
+
+
+@kind("file-plan")
+class FilePlan(Action):
+    """The action that opens the master issue of a plan file. The number of ``item`` is 0."""
+
+    item: IssueId
+    title: TextId
+    body: TextId
+
+
+def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide to open or update the master issue that a ``PlanFileRead`` asks for.
+
+    The answer to the operator has a message only if the request is refused.
+    """
+    if not isinstance(inbound, PlanFileRead):
+        return EMPTY_DECISION
+    accepted = OperatorAnswered(())
+    state = situation.known
+    if inbound.over is None:
+        return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
+    if inbound.item not in state.items:
+        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    return Decision(
+        (*decide_description_rewrite(inbound.item, inbound.over, inbound.body, state), accepted)
+    )
+
+
+def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, PlanFileRead):
+        yield make_item_key(inbound.item)
+
+
+def _attach_title_and_body(task: Task, action: FilePlan, audience: Audience) -> Task:
+    title = audience.words(action.title)
+    plan = None if title is None else NewIssue(title)
+    return replace(task, plan=plan, text=audience.words(action.body))
+
+
+async def _open_issue(task: Task) -> WriteResult:
+    """Open the master issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
+    wanted_mark = parse_source_mark(task.text or "")
+    if wanted_mark is None or task.tries.uncertain:
+        return await file_issue(task)
+
+    def is_for_file(issue: IssueWithLabels) -> bool:
+        mark = parse_source_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
+        return (
+            mark is not None
+            and mark.key == wanted_mark.key
+            and not issue.extract_marks().not_planned
+        )
+
+    def list_numbers(body: Any) -> list[int]:
+        issues = parse_shape(body, list[IssueWithLabels], "issues")
+        return [issue.number for issue in issues if is_for_file(issue)]
+
+    search_result = await fetch_pages_and_classify(
+        task, listing.build_items_call(task.installation, task.repo), list_numbers
+    )
+    if not isinstance(search_result, Success):
+        return postpone_or_give_up(task, search_result)
+    if not search_result.body:  # `file_issue` need not search again
+        return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
+    return Performed(
+        search_result.status, already=True, details=Details(IssueFiled(min(search_result.body)))
+    )
+
+
+def _track_new_issue(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Make the new issue a master issue at once, so that it does not look like work for agents."""
+    assert isinstance(pending.action, FilePlan)
+    if (filed := done.details.get(IssueFiled)) is not None:
+        TRACKED_MASTERS.put(branch, IssueId(pending.action.item.repo, filed.number), True, index)
+
+
+RECEIPT = ReceiptHandler(FilePlan, _track_new_issue)
+NEEDS = DecisionNeeds(_list_state_keys)
+LOG_DESCRIPTION = LogDescription(
+    PlanFileRead,
+    lambda request, log: (
+        f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read"
+    ),
+)
+WRITE = WriteKind(
+    action=FilePlan,
+    target=make_item_target("plan-file"),
+    urgency=Urgency.ONCE,
+    late_duplicate=LateWriteHarm.TWIN,
+    perform=_open_issue,
+    settle=close_duplicate_issues,
+    describe=lambda action, log: (
+        f"open the plan {log.quote_text(action.title)} in {log.format_repository(action.item.repo)}"
+    ),
+    worded=_attach_title_and_body,
+)

@@ -1,0 +1,187 @@
+"""Has the master issue of a plan file opened or updated, and waits until the state shows it."""
+
+from collections.abc import Awaitable, Callable
+
+from bot.api.calls import Calls
+from bot.errors import Outage
+from bot.features.plan_files.master_issue import (
+    MasterIssue,
+    PlanFile,
+    find_master_issue,
+    render_description,
+)
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.rules import PlanFileRead
+from bot.features.plan_files.service.reading import read_plan_file
+from bot.github import reader
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
+from bot.github.writes.new_issue import IssueFiled
+from bot.messaging.group import append_with_retry
+from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
+from bot.record import codec
+from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
+from bot.record.payload import Done, Received
+from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+from bot.system.tasks import wait_for
+from bot.vocabulary import IssueId, IssueRef, ItemState, Permission, RepoId
+
+WRITE_TIMEOUT_SECONDS = 50.0
+"""The time limit for all writes of one file together."""
+REQUIRED_PERMISSION = Permission.WRITE
+PermissionLookup = Callable[[RepoId], Awaitable[Permission]]
+
+
+async def split_file(
+    calls: Calls, by: Actor, get_permission: PermissionLookup, repo: RepoId, path: str
+) -> IssueId:
+    """Make, update or find the master issue of ``path`` in ``repo``, and request its split if the file is new
+    or changed.
+
+    ``get_permission`` returns the permission of the person ``by`` in a repository. Raises UserMistake or
+    Outage.
+    """
+    if not (await get_permission(repo)).is_at_least(REQUIRED_PERMISSION):
+        raise FileRefused(
+            path, FileRefusalReason.NO_RIGHT, "that needs write rights in its repository"
+        )
+    state = calls.replica.state
+    file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
+    issue = find_master_issue(file, state, calls.ports.history.get_text)
+    if issue is not None and issue.item.repo != repo:
+        raise FileRefused(
+            path,
+            FileRefusalReason.ISSUE_MOVED,
+            "its issue has moved to another repository. Use `ecos split`",
+        )
+    if issue is not None and issue.mark.version == file.plan.version:
+        return issue.item
+    item = await write_master_issue(calls, by, file)
+    await calls.submit_and_await_decision(CommandSubmitted(item, by, ("split",)))
+    return item
+
+
+async def write_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
+    """Bring the file's master issue up to date, or open it, and return its id.
+
+    The caller must have checked that ``by`` may write there. Raises UserMistake or Outage.
+    """
+    try:
+        return await wait_for(_sync_master_issue(calls, by, file), WRITE_TIMEOUT_SECONDS)
+    except TimeoutError:
+        raise Outage(
+            "GitHub has not confirmed the master issue yet, and ecos keeps trying. Ask again later"
+        ) from None
+
+
+def require_open_issue(issue: MasterIssue, file: PlanFile, state: State) -> None:
+    """Raise UserMistake if ``issue`` is closed."""
+    if state.items[issue.item].state is not ItemState.OPEN:
+        advice = "Reopen it, or close it as not planned to start anew"
+        raise FileRefused(
+            file.path,
+            FileRefusalReason.ISSUE_CLOSED,
+            f"its issue {get_issue_ref(state, issue.item)} is closed. {advice}",
+        )
+
+
+async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
+    """Open or update the file's master issue, track it, and link the items that its lines newly name."""
+
+    def find_issue() -> MasterIssue | None:
+        return find_master_issue(file, calls.replica.state, calls.ports.history.get_text)
+
+    existing_issue = find_issue()
+    listed_before = (
+        _list_named_work(existing_issue.item, calls.replica.state) if existing_issue else set()
+    )
+    if existing_issue is None:
+        await _open_issue(calls, by, file)
+    if (issue := find_issue()) is None:
+        raise Outage("ecos cannot read the file's master issue yet. Ask again in a minute")
+    require_open_issue(issue, file, calls.replica.state)
+    if issue.mark.version != file.plan.version:
+        receipt = await _submit_write_request(calls, by, file, issue)
+        if receipt.text is None:
+            name = get_issue_ref(calls.replica.state, issue.item)
+            raise FileRefused(
+                file.path,
+                FileRefusalReason.CHANGED,
+                f"somebody has just edited {name}. Ask again in a minute",
+            )
+        await calls.replica.wait_until(lambda: _has_file_version(find_issue(), file))
+    if issue.item not in TRACKED_MASTERS.of(calls.replica.state):
+        await calls.submit_and_await_decision(CommandSubmitted(issue.item, by, ("track",)))
+    # A text that ecos wrote states no links, so they are made by commands in the person's name.
+    # These check rights and readers as usual.
+    for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
+        link_command = ("link", str(get_issue_ref(calls.replica.state, part)), "as", "contains")
+        await calls.submit_and_await_decision(CommandSubmitted(issue.item, by, link_command))
+    return issue.item
+
+
+def _list_named_work(plan: IssueId, state: State) -> set[IssueId]:
+    """List the items that lines of ``plan`` stand for."""
+    stored_entries = PLAN_ENTRIES.of(state).get(plan)
+    return (
+        {item for entry in stored_entries.entries for item in entry.items}
+        if stored_entries
+        else set()
+    )
+
+
+def _has_file_version(issue: MasterIssue | None, file: PlanFile) -> bool:
+    return issue is not None and issue.mark.version == file.plan.version
+
+
+async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
+    """Open the master issue and read it into the state at once, since a poll may take a minute to bring it."""
+    filed = (await _submit_write_request(calls, by, file, None)).details.get(IssueFiled)
+    assert filed is not None, "a new issue has a number"
+    item = IssueId(file.target, filed.number)
+    repository = calls.replica.state.repositories[file.target]
+    assert repository.installation is not None, "ecos has just written there"
+    call = reader.build_item_call(
+        repository.installation, IssueRef(repository.snapshot.name, item.number)
+    )
+    fetched_issue = reader.read_item(await calls.ports.github.send(call))
+    if fetched_issue is None or item in calls.replica.state.items:
+        return
+    title = calls.build_text(fetched_issue.title, item)
+    body = calls.build_text(fetched_issue.body or "", item)
+    written = ItemWritten(
+        Source(REREAD_DELIVERY, repository.installation, repository.snapshot, fetched_issue.author),
+        fetched_issue.to_snapshot(item.repo, title.id, body.id),
+        ItemChange.OPENED,  # Any other change by ecos is ignored as an echo.
+        imported=True,
+        marks=fetched_issue.marks,
+    )
+    cause = f"call:{calls.salt().hex()}"
+    await append_with_retry(calls.ports.log, codec.encode(Received(written), cause, (title, body)))
+    await calls.replica.wait_until(lambda: item in calls.replica.state.items)
+
+
+async def _submit_write_request(
+    calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | None
+) -> Done:
+    """Log the request to open or update the master issue, wait for its write, and return the receipt."""
+    description = render_description(file, issue, calls.replica.state, calls.ports.pages)
+    if len(description) > MAX_BODY_CODE_POINTS:
+        raise FileRefused(
+            file.path,
+            FileRefusalReason.ISSUE_TOO_LONG,
+            "its issue would get too long. Shorten what was added there",
+        )
+    item = issue.item if issue else IssueId(file.target, 0)
+    title = calls.build_text(file.plan.title, item)
+    body = calls.build_text(description, item)
+    request = PlanFileRead(item, by, title.id, body.id, issue.body_id if issue else None)
+    cause, refusals = await calls.submit_and_await_decision(request, title, body)
+    if refusals:
+        raise FileRefused(file.path, FileRefusalReason.CHANGED, "its issue is gone")
+    await calls.replica.wait_until(lambda: [*calls.list_outcomes(cause)])
+    outcome = next(calls.list_outcomes(cause))
+    if isinstance(outcome, str):
+        raise FileRefused(file.path, FileRefusalReason.NOT_WRITTEN, outcome)
+    return outcome

@@ -1,0 +1,359 @@
+"""Reads the approved version of a proposal, verifies it again, and decides whether its issues are filed."""
+
+from collections.abc import Iterator, Mapping
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import Proposal, ProposedIssue
+from bot.features.drafts.facts import DraftApproved
+from bot.features.drafts.inbounds import DraftJudged
+from bot.features.drafts.needs import list_drafts_being_approved
+from bot.features.drafts.stamps import compute_item_stamp
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.split import comment
+from bot.features.split.dependencies.approval import check_ticked_dependencies
+from bot.features.split.facts import (
+    SPLITS,
+    NewDependency,
+    Part,
+    SplitApproved,
+    hide_local_login,
+)
+from bot.features.split.inheritance import inherit_needs
+from bot.features.split.lookups import find_filed_lines
+from bot.features.split.texts import Mistake, SplitRefused
+from bot.features.split.verify import (
+    Flaw,
+    ProposalProblem,
+    resolve_item_name,
+    verify_proposal,
+)
+from bot.github import reader
+from bot.github.objects import Repository
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
+from bot.orchestrator.inputs.decision_needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
+from bot.orchestrator.inputs.situation import Situation, TextRequest
+from bot.orchestrator.say.audience import Audience
+from bot.record.detail import Detail
+from bot.record.draft import DraftPurpose
+from bot.record.inbound import CommandSubmitted
+from bot.record.kind import Fact, kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.text import Span
+from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
+from bot.state.model import State
+from bot.state.repo_settings import find_master_issues
+from bot.text.markdown.blocks import find_line_number
+from bot.text.relations import build_grammar
+from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
+
+MAX_REPORTED_MISTAKES = 20
+"""The maximum number of mistakes that one reply lists."""
+
+
+@kind("split-read")
+class SplitRead(Detail):
+    """The issues and dependencies that the version ``body`` of a split's proposal asks for, and its mistakes."""
+
+    draft: DraftId
+    body: TextId
+    parts: tuple[Part, ...]
+    mistakes: tuple[Mistake, ...]
+    by: UserId
+    writable: tuple[RepoId, ...]
+    """Those of the proposal's repositories in which the approver ``by`` may write."""
+    dependencies: tuple[NewDependency, ...] = ()
+
+
+def is_split_stale(draft: Draft, state: State) -> bool:
+    """Return whether the plan's own text has changed since the split was drafted.
+
+    Nothing else counts here, since all else is verified at the approval.
+    """
+    plan_cites = (cited for cited in draft.cites if cited.item == draft.item)
+    return any(
+        compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in plan_cites
+    )
+
+
+def get_last_approved_split_draft(item: IssueId, state: State) -> DraftId | None:
+    split = SPLITS.of(state).get(item)
+    return split.draft if split else None
+
+
+def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
+    """Return the facts that have the issues of an approved split filed, or a message that says why it is refused.
+
+    If the plan is not a master issue yet, the approval makes it one.
+    """
+    draft_id = approved.draft
+    by = approved.provenance
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
+    details = situation.observed.details.get_all(SplitRead)
+    matching = (
+        detail
+        for detail in details
+        if (detail.draft, detail.body, detail.by) == (draft_id, approved.body, by.by)
+    )
+    if (proposal := next(matching, None)) is None:
+        return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
+    forbidden_keys = (part.key for part in proposal.parts if part.repo not in proposal.writable)
+    mistakes = [*proposal.mistakes, *(Mistake(key, "forbidden") for key in forbidden_keys)]
+    forbidden_dependencies = (
+        dependency
+        for dependency in proposal.dependencies
+        if dependency.link.source.repo not in proposal.writable
+    )
+    mistakes += (
+        Mistake(dependency.key, "forbidden-dependency") for dependency in forbidden_dependencies
+    )
+    for part in proposal.parts:
+        forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
+        mistakes += (Mistake(part.key, "forbidden-waiting", item) for item in forbidden_items)
+    if not (proposal.parts or proposal.dependencies or mistakes):
+        mistakes.append(Mistake("", "nothing"))
+    if by.by != OPERATOR and any(
+        edit.invalidates_approval(by.by, approved.at) for edit in draft.edits
+    ):
+        mistakes.append(Mistake("", "just-edited"))
+    if (
+        last_split := SPLITS.of(situation.known).get(draft.item)
+    ) is not None and last_split.underway:
+        mistakes.append(Mistake("", "underway"))
+    if mistakes:
+        return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
+    approver = hide_local_login(by)
+    split = SplitApproved(
+        item=draft.item,
+        draft=draft_id,
+        body=approved.body,
+        provenance=approver,
+        parts=proposal.parts,
+        dependencies=proposal.dependencies,
+    )
+    if draft.item in find_master_issues(situation.known):
+        return (split,)
+    return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
+
+
+async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Return a ``SplitRead`` for each split that is being approved: its verified content and the approver's rights."""
+    details: list[Detail] = []
+    for draft_id in list_drafts_being_approved(asked):
+        draft = OPEN_DRAFTS.of(asked.state).get(draft_id)
+        if draft is None or draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
+            continue
+        plan = asked.state.items[draft.item]
+        entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
+        texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
+        contents = (
+            await asking.read_texts(TextRequest(tuple(texts), (), build_grammar()))
+        ).contents
+        if draft.body in contents:
+            parts, mistakes = _parse_and_verify_parts(draft.body, draft.item, asked.state, contents)
+            repository = asked.state.repositories[draft.item.repo].snapshot
+            audience = Audience(asked.state, contents.get, "", repository)
+            ticked = check_ticked_dependencies(contents[draft.body], parts, draft.item, audience)
+            parts = ticked.parts
+            dependencies = ticked.dependencies
+            repos = {part.repo for part in parts} | {
+                dependency.link.source.repo for dependency in dependencies
+            }
+            repos |= {item.repo for part in parts for item in part.holds_up}
+            by, writable = await _fetch_writable_repos(sorted(repos), asked, asking)
+            mistakes += await _check_issues_enabled(parts, asked, asking)
+            reported_mistakes = (*mistakes, *ticked.mistakes)[:MAX_REPORTED_MISTAKES]
+            details.append(
+                SplitRead(
+                    draft=draft_id,
+                    body=draft.body,
+                    parts=parts,
+                    mistakes=reported_mistakes,
+                    by=by,
+                    writable=writable,
+                    dependencies=dependencies,
+                )
+            )
+    return tuple(details), ()
+
+
+def _parse_and_verify_parts(
+    version: TextId, plan: IssueId, state: State, contents: Mapping[TextId, str]
+) -> tuple[tuple[Part, ...], tuple[Mistake, ...]]:
+    """Parse and verify the ``version`` of a proposal, and return its ticked issues as parts, and its mistakes."""
+    parsed = comment.parse_proposal(contents[version])
+    snapshot = state.items[plan]
+    repository = state.repositories[plan.repo].snapshot
+    audience = Audience(state, contents.get, "", repository)
+    title = contents.get(snapshot.title, "") if snapshot.title else ""
+    body = contents.get(snapshot.body, "") if snapshot.body else ""
+    about = plan, "", title, repository.visibility, audience.language
+    brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=body)
+    verified = verify_proposal(
+        Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False
+    )
+    starts = _map_line_numbers_to_starts(plan, state, contents)
+    issues_by_key = {issue.key: issue for issue in parsed.issues}
+
+    def locate_mistake(key: str, flaw_name: str, value: str) -> Mistake:
+        """Return a mistake that points at the wrong ``value`` in the proposal's text, if it is found there."""
+        offset = comment.find_offset_in_block(value, key, contents[version])
+        if offset < 0 and value:  # It is inherited from an unticked issue above.
+            offset = contents[version].find(value)
+        return Mistake(
+            key,
+            flaw_name,
+            words=Span(version, offset, offset + len(value)) if offset >= 0 else None,
+        )
+
+    def list_mistakes_for(problem: ProposalProblem) -> list[Mistake]:
+        """Return a mistake for each wrong value behind ``problem``, or else one for the problem as a whole."""
+        values = _list_wrong_values(problem, parsed, audience)
+        located = [locate_mistake(problem.key, flaw_name, value) for flaw_name, value in values]
+        return located or [Mistake(problem.key, problem.flaw.value, problem.item)]
+
+    mistakes = (
+        *(
+            Mistake(key, "unreadable")
+            for key in parsed.unreadable
+            if key not in dict(parsed.strange)
+        ),
+        *(locate_mistake(key, "field", line) for key, line in parsed.strange),
+        *(mistake for problem in verified.problems for mistake in list_mistakes_for(problem)),
+        *(
+            locate_mistake(issue.key, "lines", number)
+            for issue in parsed.issues
+            for number in issue.lines
+            if number not in starts
+        ),
+    )
+    parts_in_order: list[Part] = []
+    for checked in verified.issues:
+        shown_issue = issues_by_key[checked.issue.key]
+        line_starts = {starts[number] for number in shown_issue.lines if number in starts}
+        parts_in_order.append(
+            Part(
+                key=checked.issue.key,
+                repo=checked.repo,
+                after=checked.after,
+                waits_for=checked.waits_for,
+                unticked=tuple(sorted(parsed.unticked.intersection(shown_issue.needs))),
+                lines=tuple(sorted(line_starts)),
+            )
+        )
+    parts = tuple(parts_in_order)
+    return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
+
+
+def _list_duplicate_mistakes(
+    parts: tuple[Part, ...], plan: IssueId, audience: Audience
+) -> Iterator[Mistake]:
+    """Yield a mistake for each part that is for a line which has its issue already."""
+    filed = find_filed_lines(plan, audience)
+    for part in parts:
+        if repeated := [filed[start] for start in part.lines if start in filed]:
+            yield Mistake(part.key, Flaw.DUPLICATE.value, repeated[0])
+
+
+def _list_wrong_values(
+    problem: ProposalProblem, parsed: comment.Read, audience: Audience
+) -> Iterator[tuple[str, str]]:
+    """Yield each value in the proposal that causes ``problem``, as a pair of the mistake's name and the value."""
+    keys = {*parsed.unticked, *parsed.unreadable, *(issue.key for issue in parsed.issues)}
+    affected_issues = (candidate for candidate in parsed.issues if candidate.key == problem.key)
+    for issue in affected_issues:
+        if problem.flaw is Flaw.REPOSITORY:
+            yield problem.flaw.value, issue.repository
+        elif problem.flaw is Flaw.UNKNOWN_ITEM:
+            needs = inherit_needs({issue.key: issue.needs}, parsed.unticked_needs)[issue.key]
+            unknown = (
+                need for need in needs if not (need in keys or resolve_item_name(need, audience))
+            )
+            yield from (("needs", need) for need in unknown)
+
+
+def _list_ticked_issues(parsed: comment.Read) -> Iterator[ProposedIssue]:
+    """Yield the ticked issues of a parsed proposal. Each inherits the blockers of the unticked ones that it needs."""
+    absent = parsed.unticked_needs | dict.fromkeys(parsed.unreadable, ())
+    inherited = inherit_needs({issue.key: issue.needs for issue in parsed.issues}, absent)
+    for issue in parsed.issues:
+        needs = inherited[issue.key]
+        yield ProposedIssue(
+            key=issue.key,
+            repository=issue.repository,
+            title=issue.title,
+            body=issue.body,
+            skills=issue.skills,
+            needs=needs,
+            quote="",
+            lines=(),
+        )
+
+
+def _map_line_numbers_to_starts(
+    plan: IssueId, state: State, contents: Mapping[TextId, str]
+) -> dict[str, int]:
+    """Map the line number of each entry of ``plan``, as a string, to the offset at which the entry starts."""
+    if (stored_entries := PLAN_ENTRIES.of(state).get(plan)) is None:
+        return {}
+    source = contents.get(stored_entries.text, "")
+    return {
+        str(find_line_number(source, entry.start) + 1): entry.start
+        for entry in stored_entries.entries
+    }
+
+
+async def _check_issues_enabled(
+    parts: tuple[Part, ...], asked: GatherRequest, asking: GatherSources
+) -> tuple[Mistake, ...]:
+    """Return a mistake for each part whose repository has issues turned off now."""
+    repositories = (
+        asked.state.repositories[repo] for repo in sorted({part.repo for part in parts})
+    )
+    calls = {
+        destination.snapshot.id: reader.build_repository_call(
+            destination.installation, destination.snapshot.name
+        )
+        for destination in repositories
+        if destination.installation is not None
+    }
+    outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
+    turned_off = set()
+    for repo, outcome in zip(calls, outcomes, strict=True):
+        repository = reader.parse_if_present(outcome, Repository, "a repository")
+        if repository is not None and repository.has_issues is False:
+            turned_off.add(repo)
+    return tuple(Mistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
+
+
+async def _fetch_writable_repos(
+    repos: list[RepoId], asked: GatherRequest, asking: GatherSources
+) -> tuple[UserId, tuple[RepoId, ...]]:
+    """Return the approver's id, and those of ``repos`` in which GitHub lets the approver write."""
+    inbound = asked.inbound
+    source = get_inbound_source(asked.inbound)
+    sender = source.sender if source else DASHBOARD_OPERATOR
+    approver = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
+    if approver == DASHBOARD_OPERATOR:
+        return OPERATOR, tuple(repos)
+    repositories = (asked.state.repositories[repo] for repo in repos)
+    calls = {
+        repository.snapshot.id: reader.build_permission_call(
+            repository.installation, repository.snapshot.name, approver.login
+        )
+        for repository in repositories
+        if repository.installation is not None
+    }
+    outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
+    rights = (reader.read_permission(outcome, approver.id, or_unknown=True) for outcome in outcomes)
+    pairs = zip(calls, rights, strict=True)
+    return approver.id, tuple(repo for repo, right in pairs if right.is_at_least(Permission.WRITE))
+
+
+NEEDS = DecisionNeeds(lambda *_: (), ask=_read_approved_splits)

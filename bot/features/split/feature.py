@@ -1,0 +1,51 @@
+"""Declares the rules, folds, writes and workers that splits add to the core, besides those that all drafts have."""
+
+from bot.features.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
+from bot.features.split import (
+    approval,
+    facts,
+    handler,
+    line_tracking,
+    recognition,
+    rules,
+    runner,
+    texts,
+    writes,
+)
+from bot.orchestrator.feature import Extension, Feature
+from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.plans import FILED_LINES
+
+_PURPOSE = PurposeDefinition(
+    DraftPurpose.SPLIT,
+    is_stale=approval.is_split_stale,
+    undo_name="split",
+    effect=ApprovalEffect(approval.approve_split, approval.get_last_approved_split_draft),
+)
+
+SPLITTING = Feature(
+    command_handlers=(handler.COMMAND_HANDLER,),
+    folds=(*facts.FOLDS, line_tracking.FOLD),
+    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES),
+    message_renderers=texts.MESSAGE_RENDERERS,
+    log_descriptions=(
+        *facts.LOG_DESCRIPTIONS,
+        rules.LOG_DESCRIPTION,
+        recognition.LOG_DESCRIPTION,
+        line_tracking.LOG_DESCRIPTION,
+        *writes.LOG_DESCRIPTIONS,
+    ),
+    item_explainers=(texts.explain_splits,),
+    undo_handlers=(rules.REVERSAL,),
+    write_kinds=writes.WRITES,
+    receipt_handlers=writes.RECEIPTS,
+    rules=(
+        rules.decide_split_advanced,
+        line_tracking.decide_lines_moved,
+        recognition.link_found_part,
+    ),
+    decision_inputs=(approval.NEEDS, rules.NEEDS, line_tracking.NEEDS, recognition.NEEDS),
+    workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder),
+    final_rules=(rules.list_split_actions,),
+    extensions=(Extension(PURPOSES, _PURPOSE),),
+)

@@ -1,0 +1,523 @@
+"""Provides what the crew of a split may read: its brief, and the answers of its tools.
+
+Everything in them may be seen by the plan's readers, and read by an agent: a text of an outsider is left out
+until a maintainer approves it, and hidden text is removed. The crew's process has no token, so the bot
+answers.
+"""
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from bot.api.attributed_text import TextTrustChecker
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Theory, TheoryFact, WorkFact
+from bot.crews.proposal import (
+    CODE_LOOKUPS,
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
+    FileQuestion,
+    Lookup,
+    Proposal,
+    Question,
+)
+from bot.crews.split.step_order import Remark, dump_prompt_json
+from bot.crews.strict_json import MalformedJson, parse_dataclass
+from bot.errors import Outage
+from bot.features.drafts.stamps import list_linked_work
+from bot.features.drafts.writers import briefing
+from bot.features.split import paths, verify
+from bot.features.split.code.readings import Readings
+from bot.features.split.code.tools import CodeTools
+from bot.features.split.dependency_check import advise_on_dependencies
+from bot.features.split.discussion import MAX_DISCUSSION_CHARS, Discussion, fetch_discussion
+from bot.features.split.texts import TEXTS
+from bot.features.split.verify import Flaw, ProposalProblem, VerifiedProposal
+from bot.github import reader
+from bot.github.files.tree import FileTree
+from bot.github.port import Call
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.item_terms import list_item_terms
+from bot.record.draft import DraftPurpose
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
+from bot.state.model import State
+from bot.text.entries import Entry
+from bot.text.escape import format_inline_code
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import to_plain_line, truncate_line
+from bot.text.relations import build_grammar
+from bot.text.section import strip_sections
+from bot.text.templates import Markdown
+from bot.text.tfidf import MAX_BODY_CHARS, TfidfIndex, count_terms
+from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
+from bot.work.listing import read_listing
+from bot.work.plan import is_pull_request
+
+MAX_LOOKUPS = 60
+"""The maximum number of lookups that the crew's tools may make in one split."""
+MAX_SEARCH_RESULTS = 8
+MAX_LISTED_REPOSITORIES = 200
+MAX_LISTED_NAMES = 20
+"""The maximum number of linked items of one kind in an answer, and of repositories in a piece of advice."""
+MAX_SHOWN_BODY_CHARS = 3_000
+"""The maximum number of code points that the crew sees of an item's body."""
+MAX_REPO_DESCRIPTION_CHARS = 120
+"""The maximum number of code points that the crew sees of a repository's description."""
+_MAX_REPOSITORY_PAGES = 10
+
+_PLANNER_ADVICE = {
+    Flaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
+    Flaw.TOO_LONG: f"A title has at most {MAX_PROPOSED_TITLE_LENGTH} characters and a body {MAX_PROPOSED_BODY_LENGTH}; "
+    f"an issue has at most {verify.MAX_SKILLS_PER_ISSUE} skills and {verify.MAX_NEEDS_PER_ISSUE} needs.",
+    Flaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues, and list the other lines as left out.",
+    Flaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
+    Flaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
+    "proposal, and items that you were shown, each with its repository.",
+    Flaw.CYCLE: "Its needs form a cycle, so it could never start. Remove one of them.",
+    Flaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this proposal. "
+    "Remove it, and list its lines as left out if no issue covers them.",
+    Flaw.NO_QUOTE: "Its quote is not in the plan. Copy a few words of the plan exactly.",
+    Flaw.NO_CRITERIA: "Its body has no list of acceptance criteria.",
+    Flaw.MENTION: "Remove each @name, or put it in backticks if it is code.",
+    Flaw.COMMAND: "No line may be a command for ecos.",
+    Flaw.MARKUP: "Remove HTML, images and invisible text. Put code with < in backticks.",
+    Flaw.ADDRESS: "Remove each link and web address that the plan does not have. One that is a "
+    "value in code may stay in backticks, unless a command fetches it from another machine.",
+    Flaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
+    Flaw.PRIVATE_CODE: "It has words, names or paths from files that the readers of its repository "
+    "may not see. Say what is wanted in the plan's own words.",
+    Flaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
+    "reason in plain words.",
+}
+"""What the planner is told to do about each flaw. People read the texts of the proposal's comment instead."""
+
+
+def find_filed_lines(plan: IssueId, audience: Audience) -> dict[int, IssueId | None]:
+    """Map the start of each line of ``plan`` to the issue that a split filed for it, or to None while it is
+    being filed.
+
+    An issue counts before ecos has read it, which may take until the next poll.
+    """
+    state = audience.state
+    served = FILED_LINES.of(state).get(plan)
+    stored_entries = PLAN_ENTRIES.of(state).get(plan)
+    if served is None or stored_entries is None or served.text != stored_entries.text:
+        return {}
+    parts = audience.work.get_neighbours(plan).parts
+    counted_lines = (line for line in served.lines if line.item is None or line.item in parts)
+    return {line.start: line.item for line in counted_lines}
+
+
+def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
+    """List the unticked entries of the plan ``item`` that have no work yet.
+
+    An entry whose item was not found may have work, so it is left out. A line such as ``- [ ] #3`` asks for
+    no new issue either, even if that item is no part of the plan, as after an unlink.
+    """
+    stored_entries = PLAN_ENTRIES.of(audience.state).get(item)
+    if stored_entries is None:
+        return []
+    listing = read_listing(item, audience.work, as_master=True)  # A split tracks its plan.
+    starts = {
+        entry.start
+        for entry in listing.entries
+        if entry.ticked is False and not entry.unresolved
+        if not any(named_item in audience.work.state.items for named_item in entry.items)
+    }
+    starts -= find_filed_lines(item, audience).keys()
+    starts -= {
+        entry.start for entry in stored_entries.entries if entry.items and not entry.in_passing
+    }
+    source = audience.words(stored_entries.text) if starts else None
+    entries = (
+        read_entries(parse_markdown(source), build_grammar(), MAX_FACT_TEXT_LENGTH)
+        if source
+        else ()
+    )
+    return [entry for entry in entries if entry.start in starts]
+
+
+class SplitLookups(TextTrustChecker):
+    """Builds the brief, answers the crew's tools and verifies its proposal, for one split of a plan."""
+
+    def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
+        self._plan = plan
+        self._context = context
+        self._around = around
+        self._roles: dict[tuple[Actor, RepoId], Permission] = {}
+        self._search_index: TfidfIndex[IssueId] | None = None
+        self._lookup_count = 0
+        self._remarks_already_made: set[Remark] = set()
+        self._listed_installations: set[InstallationId] = set()
+        self._descriptions: dict[RepoId, str] = {}
+        self._repos_without_issues: set[RepoId] = set()
+        self._knows_all_files_read = True
+        self._code_tools = CodeTools(plan, context, self._build_audience)
+        self._discussion: Discussion | None = None
+        self._shown_item_ids: set[IssueId] = set()
+
+    @property
+    def shown_items(self) -> set[IssueId]:
+        """The items whose words the crew has got. An item with number 0 stands for the files of its repository."""
+        repos = {
+            *self._code_tools.seen_texts,
+            *self._code_tools.unshared_repos,
+            *self._code_tools.unavailable_repos,
+        }
+        return self._shown_item_ids | {IssueId(repo, 0) for repo in repos}
+
+    @property
+    def state(self) -> State:
+        return self._context.state
+
+    def get_stored_text(self, text: TextId | None) -> str | None:
+        return self._context.history.get_text(text) if text else None
+
+    def serialize_file_readings(self) -> str:
+        """Return as JSON which files the crew has read, for :meth:`restore_file_readings`."""
+        return dump_prompt_json(Readings(tuple(self._code_tools.readings)))
+
+    async def restore_file_readings(self, logged_readings: str | None) -> None:
+        """Read again the files that the crew read before a restart. ``logged_readings`` is None if the log
+        lacks them.
+        """
+        try:
+            readings = parse_dataclass(Readings, logged_readings or "").readings
+        except MalformedJson:
+            self._knows_all_files_read = False
+        else:
+            self._knows_all_files_read = await self._code_tools.replay_readings(readings)
+
+    async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
+        """Return the permission of ``user`` in ``repo``, and retry with backoff until GitHub answers.
+
+        If a failed call counted as no permission, a maintainer's plan would pass for an outsider's.
+        """
+        context = self._context
+        failures = 0
+        while True:
+            try:
+                return await self._fetch_permission(user, repo)
+            except Outage:
+                pause = context.limits.compute_backoff(failures)
+                await context.scheduler.sleep_until(Instant(context.now + pause))
+                failures += 1
+
+    async def _fetch_permission(self, user: Actor, repo: RepoId) -> Permission:
+        """Fetch the permission of ``user`` in ``repo`` from GitHub, unless it is cached."""
+        repository = self.state.repositories.get(repo)
+        if repository is None or repository.installation is None:
+            return Permission.NONE
+        if (user, repo) not in self._roles:
+            call = reader.build_permission_call(
+                repository.installation, repository.snapshot.name, user.login
+            )
+            self._roles[user, repo] = reader.read_permission(
+                await self._context.send(call), user.id
+            )
+        return self._roles[user, repo]
+
+    async def build_brief(self, purpose: DraftPurpose) -> Brief | None:
+        """Build the crew's brief from the plan's text, its lines without work, and its linked work.
+
+        Return None if the plan has no text. The brief's ``text`` is empty if an agent may not read it.
+        """
+        audience = self._build_audience()
+        app = self._around.app or self.state.app
+        snapshot = audience.state.items.get(self._plan)
+        linked_work = list_linked_work(self._plan, audience.state)
+        base_brief = (
+            briefing.build_brief(self._plan, purpose, audience, app, linked_work) if app else None
+        )
+        if base_brief is None or snapshot is None or snapshot.body is None:
+            return None
+        lines = list_lines_without_work(self._plan, audience)
+        theory = tuple(
+            TheoryFact(FactId(f"T{number}"), Theory.TASK, line.words, ticked=False)
+            for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
+        )
+        _, body = await self.attribute_title_and_body(self._plan)
+        text = replace(body, source=strip_sections(body.source or "")).get_readable_text()
+        work = tuple(
+            [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
+        )
+        omitted = len(lines) - len(theory)
+        base_brief = replace(base_brief, reads_code=self._context.limits.model_reads_code)
+        return replace(
+            base_brief, theory=theory, work=work, omitted=omitted, text=(text or "").strip()
+        )
+
+    async def answer_question(self, brief: Brief, question: Question) -> str:
+        """Answer one call of a crew's tool, as JSON. This implements ``Job.ask``."""
+        answering = self._dispatch_question(brief, question)
+        return dump_prompt_json(await self._context.scheduler.start(answering, persistent=True))
+
+    async def verify_model_proposal(self, proposal: Proposal, brief: Brief) -> VerifiedProposal:
+        """Verify a model's proposal. That runs in a thread, since the proposal is compared with thousands of titles."""
+        await self._fetch_repository_details()
+        marked_proposal = (await self._check_paths(proposal)).proposal
+        discussion = await self._fetch_comments(MAX_DISCUSSION_CHARS)
+        texts = (brief.text, *(comment.text for comment in discussion.comments))
+        brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
+        findings = verify.LookupFindings(
+            repos_without_issues=frozenset(self._repos_without_issues),
+            quotes_private_code=self._code_tools.make_leak_check(
+                brief, is_record_complete=self._knows_all_files_read
+            ),
+        )
+        check = partial(verify.verify_proposal, findings=findings)
+        return await self._context.run_in_thread(
+            partial(check, marked_proposal, brief, self._build_audience())
+        )
+
+    def describe_unseen_sources(self, brief: Brief) -> list[Markdown]:
+        """Return the proposal's paragraphs on the code and comments that the planner could not see."""
+        audience = self._build_audience()
+        texts = TEXTS[audience.language]
+        if not (brief.reads_code and self._context.limits.model_reads_code):
+            return [texts.saw_no_code()]
+        paragraphs = []
+        if self._discussion and not self._discussion.is_whole:
+            paragraphs.append(texts.saw_not_all_comments())
+        if names := _render_repository_names(self._code_tools.unshared_repos, audience):
+            paragraphs.append(texts.saw_no_unshared_code(names=names))
+        if names := _render_repository_names(self._code_tools.unavailable_repos, audience):
+            paragraphs.append(texts.saw_no_unavailable_code(names=names))
+        return paragraphs
+
+    async def _check_paths(self, proposal: Proposal) -> paths.CheckedPaths:
+        """Fetch the file lists of the repositories in which ``proposal`` names paths, and check the paths
+        against them.
+        """
+        trees = {}
+        for name in sorted(paths.list_repositories_with_paths(proposal)):
+            repo = (
+                verify.resolve_repository_name(name, self._build_audience())
+                if name
+                else self._plan.repo
+            )
+            if repo is not None and (tree := await self._list_files(repo)):
+                trees[name] = tree
+        mark = str(TEXTS[self._build_audience().language].new_path())
+        return await self._context.run_in_thread(partial(paths.check_paths, proposal, trees, mark))
+
+    async def _list_files(self, repo: RepoId) -> FileTree | None:
+        """Return the files of ``repo``, or None if the plan's readers may not see them or GitHub fails."""
+        try:
+            checkout = await self._code_tools.check_out(repo)
+        except Outage:
+            return None
+        return checkout.whole_tree if checkout else None
+
+    async def _dispatch_question(self, brief: Brief, question: Question) -> object:
+        """Run the tool that ``question`` asks for. A failure, or a lookup beyond the limit, returns an error
+        for the model.
+        """
+        tools = {
+            Lookup.SEARCH: self._search_items,
+            Lookup.ITEM: self._look_up_item,
+            Lookup.REPOSITORIES: self._describe_destinations,
+            Lookup.README: self._read_readme,
+        }
+        try:
+            if question.lookup is Lookup.CHECK:
+                return await self._list_proposal_problems(
+                    parse_dataclass(Proposal, question.argument), brief
+                )
+            if question.lookup is Lookup.COMMENTS:
+                return await self._fetch_comments(int(question.argument))
+            self._lookup_count += 1
+            if self._lookup_count > MAX_LOOKUPS:
+                return {"error": "You have used all your lookups. Give your answer now."}
+            if question.lookup in CODE_LOOKUPS:
+                return await self._read_code(question.lookup, question.argument)
+            return await tools[question.lookup](question.argument[:MAX_FACT_TEXT_LENGTH])
+        except Outage:
+            return {"error": "GitHub does not give this at present. Go on without it."}
+        except Exception as error:  # noqa: BLE001 it would end the replica
+            self._context.warn(f"split: {question.lookup} failed with {type(error).__name__}")
+            return {"error": "This lookup failed. Go on without it."}
+
+    async def _list_proposal_problems(self, proposal: Proposal, brief: Brief) -> object:
+        """Answer the crew's check of its proposal with advice on each problem of its issues, dependencies and paths."""
+        verified = await self.verify_model_proposal(proposal, brief)
+        problems: list[object] = [*map(self._advise_on_problem, verified.problems)]
+        problems += advise_on_dependencies(
+            verified.dependencies, self._plan, self._build_audience()
+        )
+        if self._context.limits.model_reads_code:  # The remarks reveal which files exist.
+            remarks = (await self._check_paths(proposal)).remarks
+            problems += (remark for remark in remarks if remark not in self._remarks_already_made)
+            # Each remark is made only once: ecos mends what remains, and the critic gets its turn.
+            self._remarks_already_made.update(remarks)
+        return {"problems": problems[: 4 * MAX_PROPOSED_ISSUES]}
+
+    async def _search_items(self, words: str) -> object:
+        """Answer the search tool with the readable items that best match ``words``."""
+        if self._search_index is None:
+            self._search_index = await self._context.run_in_thread(
+                partial(_build_search_index, self._build_audience())
+            )
+        matches = [
+            match
+            for match, _ in self._search_index.search(count_terms(words))
+            if match != self._plan
+        ]
+        rows: list[object] = []
+        for item in matches[: 3 * MAX_SEARCH_RESULTS]:
+            if len(rows) < MAX_SEARCH_RESULTS and (row := await self._describe_item(item)):
+                rows.append({**row, "body": to_plain_line(row["body"], MAX_BODY_CHARS)})
+        return {"words": words, "items": rows}
+
+    async def _look_up_item(self, name: str) -> object:
+        """Answer the item tool with the item called ``name``, and the names of its blockers, parents and work."""
+        item = verify.resolve_item_name(name, self._build_audience())
+        row = await self._describe_item(item) if item else None
+        if item is None or row is None:
+            return {"error": "There is no such item that you may read. Write it as repository#12."}
+        audience = self._build_audience()
+        linked = {
+            "needs": audience.work.find_stated_dependencies(item),
+            "part_of": audience.work.find_parents(item),
+            "work": audience.work.find_work_items(item),
+        }
+        linked_names = {
+            key: [*map(audience.render_short_name, sorted(items)[:MAX_LISTED_NAMES])]
+            for key, items in linked.items()
+        }
+        return {**row, **linked_names}
+
+    async def _describe_item(self, item: IssueId) -> dict[str, Any] | None:
+        """Return the name, kind, status, title and body of ``item`` for the crew, or None if the crew may not
+        read it.
+        """
+        if item not in self.state.items:
+            return None
+        title, body = await self.attribute_title_and_body(item)
+        audience = self._build_audience()
+        if not (body.readable and audience.can_see_item(item) and item in audience.state.items):
+            return None
+        self._shown_item_ids.add(item)
+        return {
+            "item": audience.render_short_name(item),
+            "kind": "pull request" if is_pull_request(item, audience.work) else "issue",
+            "status": audience.work.get_status(item).value,
+            "title": title.get_readable_text(),
+            "body": truncate_line(body.get_readable_text() or "", MAX_SHOWN_BODY_CHARS),
+        }
+
+    async def _restrict_to_readable_text(self, work: WorkFact) -> WorkFact:
+        """Return ``work`` with only the title and body that an agent may read."""
+        row = await self._describe_item(work.item)
+        title = (row["title"] or "") if row else ""
+        body = row["body"] if row else ""
+        return replace(
+            work,
+            title=to_plain_line(title, MAX_FACT_TEXT_LENGTH),
+            body=to_plain_line(body, MAX_FACT_TEXT_LENGTH),
+        )
+
+    async def _describe_destinations(self, _: str) -> object:
+        """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
+        await self._fetch_repository_details()
+        audience = self._build_audience()
+        repos = self._rank_destinations()
+        rows = {
+            audience.render_repo_name(repo): to_plain_line(
+                self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS
+            )
+            for repo in repos[:MAX_LISTED_REPOSITORIES]
+        }
+        more = {"not_listed": len(repos) - len(rows)} if len(repos) > len(rows) else {}
+        return {"repositories": rows, **more, "skills": verify.list_roster_skills(audience)}
+
+    async def _fetch_repository_details(self) -> None:
+        """Fetch the descriptions of the repositories in which issues may be filed, and which of them have
+        issues turned off.
+        """
+        installations = (
+            self.state.repositories[repo].installation for repo in self._rank_destinations()
+        )
+        for installation in sorted({*filter(None, installations)} - self._listed_installations):
+            with suppress(Outage):  # the next lookup asks again
+                await self._fetch_installation_repositories(installation)
+                self._listed_installations.add(installation)
+
+    async def _fetch_installation_repositories(self, installation: InstallationId) -> None:
+        call: Call | None = reader.build_installation_repositories_call(installation)
+        for _ in range(_MAX_REPOSITORY_PAGES):
+            if call is None:
+                break
+            outcome = await self._context.send(call)
+            for repository in reader.read_full_repositories(outcome):
+                self._descriptions[repository.id] = repository.description or ""
+                if repository.has_issues is False:
+                    self._repos_without_issues.add(repository.id)
+            call = reader.build_next_page_call(call, outcome)
+
+    async def _read_readme(self, name: str) -> object:
+        return await self._code_tools.answer_tool_call(Lookup.README, FileQuestion(name, "", ""))
+
+    async def _read_code(self, lookup: Lookup, arguments: str) -> object:
+        """Answer a tool that reads a repository's files, if the model is allowed to read code."""
+        if not self._context.limits.model_reads_code:
+            return {"error": "You may not read files. Go on without them."}
+        question = parse_dataclass(FileQuestion, arguments)
+        return await self._code_tools.answer_tool_call(
+            lookup, replace(question, words=question.words[:MAX_FACT_TEXT_LENGTH])
+        )
+
+    async def _fetch_comments(self, room: int) -> Discussion:
+        """Fetch the comments under the plan once and cache them. There are none unless the model is allowed
+        to read code.
+        """
+        if self._discussion is None and self._context.limits.model_reads_code:
+            self._discussion = await fetch_discussion(self._plan, room, self, self._context.send)
+        return self._discussion or Discussion()
+
+    def _advise_on_problem(self, problem: ProposalProblem) -> dict[str, str]:
+        audience = self._build_audience()
+        names = ", ".join(
+            map(audience.render_repo_name, self._rank_destinations()[:MAX_LISTED_NAMES])
+        )
+        advice = _PLANNER_ADVICE[problem.flaw].format(repositories=names)
+        item = f" The item: {audience.render_short_name(problem.item)}." if problem.item else ""
+        return {"key": problem.key, "text": advice + item}
+
+    def _rank_destinations(self) -> list[RepoId]:
+        """List the repositories in which issues can be filed: the plan's own, those of its work, and then the
+        others by name.
+        """
+        state = self.state
+        work_repos = {item.repo for item in list_linked_work(self._plan, state)}
+        return sorted(
+            {*verify.list_destination_repos(self._plan, self._build_audience())}
+            - self._repos_without_issues,
+            key=lambda repo: (
+                repo != self._plan.repo,
+                repo not in work_repos,
+                str(state.repositories[repo].snapshot.name).casefold(),
+            ),
+        )
+
+    def _build_audience(self) -> Audience:
+        """Build the audience of the plan's readers. It reads texts without the cache, which is not thread-safe."""
+        repository = self.state.repositories[self._plan.repo].snapshot
+        return Audience(self.state, self._context.history.get_text, self._context.pages, repository)
+
+
+def _render_repository_names(repos: Iterable[RepoId], audience: Audience) -> Markdown:
+    names = sorted(
+        audience.render_repo_name(repo) for repo in repos if audience.can_name_repo(repo)
+    )
+    return Markdown(", ".join(map(format_inline_code, names)))
+
+
+def _build_search_index(audience: Audience) -> TfidfIndex[IssueId]:
+    return TfidfIndex(list_item_terms(audience))

@@ -1,0 +1,149 @@
+"""Runs the crew of a split, from the request to the proposal."""
+
+from dataclasses import replace
+from functools import partial
+
+from bot.crews import strict_json
+from bot.crews.port import Finished, Step
+from bot.crews.split.step_order import SplitRole
+from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported
+from bot.features.drafts.stamps import stamp_items
+from bot.features.drafts.table import Draft
+from bot.features.drafts.writers.draft_runner import DraftRunner
+from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.features.split import writer
+from bot.features.split.dependencies.section import (
+    add_dependency_section,
+    describe_refused_dependencies,
+)
+from bot.features.split.facts import SPLITS
+from bot.features.split.lookups import SplitLookups
+from bot.features.split.outdated.section import add_outdated_section
+from bot.features.split.wish import read_wish
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.part_titles import log_part_matches
+from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
+from bot.vocabulary import DraftId
+
+
+class SplitRunner(DraftRunner):
+    """The worker that writes the drafts of splits."""
+
+    purpose = DraftPurpose.SPLIT
+    further_purposes = ()
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._lookups: dict[DraftId, SplitLookups] = {}
+
+    def _watch_requests(self) -> Signal:
+        return self._context.watch_state(SPLITS.of, super()._watch_requests())
+
+    def _may_begin_draft(self, draft: Draft) -> bool:
+        """Return whether the writing of ``draft`` may begin. A split waits while the last one is being filed or undone.
+
+        Until then it is not known which lines of the plan have work.
+        """
+        last_split = SPLITS.of(self._context.state).get(draft.item)
+        return not (last_split and last_split.underway)
+
+    async def _write_draft(self, name: DraftId) -> None:
+        draft = self._get_unwritten_draft(name)
+        if draft is None:
+            return
+        try:
+            await self._write_split(name, draft)
+        finally:
+            self._lookups.pop(name, None)
+
+    async def _log_agent_step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
+        """Log a step of the crew. After the planner's first step, also log which files it read, since it
+        reads none later.
+        """
+        await super()._log_agent_step(name, step, booked)
+        draft = self._get_unwritten_draft(name)
+        lookups = self._lookups.get(name)
+        if (
+            draft
+            and lookups
+            and step.name == SplitRole.PLANNER
+            and self._context.limits.model_reads_code
+        ):
+            await self._log_own_step(
+                name, draft.item, LOOKUPS_STEP, lookups.serialize_file_readings(), stands=()
+            )
+
+    async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
+        """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text.
+
+        The last step records all items that the crew read or the proposal names, so that erasures reach them.
+        """
+        context = self._context
+        item = draft.item
+        lookups = self._lookups[draft_id] = SplitLookups(item, context, self._gather_dependencies)
+        if len(draft.steps) > 1:
+            await lookups.restore_file_readings(
+                lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP))
+            )
+        if not draft.steps:
+            await log_part_matches(item, context)  # The plan may have been edited a moment ago.
+            plan_stamp = stamp_items((item,), item, context.state)
+            if (new_brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
+                raise NoDraft(CrewFault.EMPTY)
+            new_brief = replace(
+                new_brief, wish=read_wish(draft, new_brief, self._build_audience(item))
+            )
+            stands = (
+                *plan_stamp,
+                *stamp_items((work.item for work in new_brief.work), item, context.state),
+            )
+            await self._log_own_step(
+                draft_id, item, BRIEF_STEP, strict_json.serialize_brief(new_brief), stands
+            )
+        draft, brief = self._require_draft_and_brief(draft_id)
+        finished = Finished((), DraftEngine.TEMPLATE, fault=CrewFault.UNAPPROVED)
+        verified = None
+        if brief.text:
+            finished = await self._run_crew(draft_id, partial(lookups.answer_question, brief))
+        if finished.proposal is not None:
+            verified = await lookups.verify_model_proposal(finished.proposal, brief)
+        draft, _ = self._require_draft_and_brief(
+            draft_id
+        )  # raises if something was erased or hidden meanwhile
+        caveats = lookups.describe_unseen_sources(brief)
+        caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
+        split = writer.render_proposal(
+            brief, finished, verified, self._build_audience(item), caveats
+        )
+        if verified is not None or brief.wish is None:  # Only a model can meet a wish.
+            split = add_dependency_section(split, verified, draft, self._build_audience(item))
+            split = add_outdated_section(split, item, self._build_audience(item))
+        further_items = {*lookups.shown_items, *split.cites} - {
+            cited.item for cited in draft.stands
+        }
+        flaws = (
+            f"{problem.key} {problem.flaw}" for problem in (verified.problems if verified else ())
+        )
+        stands = (*draft.stands, *stamp_items(further_items, item, context.state))
+        await self._log_own_step(
+            draft_id,
+            item,
+            VERIFIER_STEP,
+            ", ".join(flaws) or ("no problems" if verified else "no proposal of a model"),
+            stands,
+        )
+        texts = () if split.text is None else (self._make_stored_text(split.text, item),)
+        needs_model = brief.wish is not None and verified is None
+        report = CrewReported(
+            draft_id,
+            item,
+            split.engine,
+            report=None,
+            body=texts[0].id if texts else None,
+            cites=(item, *split.cites),
+            trouble=finished.trouble,
+            fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
+        )
+        await self._log_report(report, texts)

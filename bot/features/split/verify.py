@@ -1,0 +1,647 @@
+"""Verifies a proposal against the plan and the state. Pure.
+
+An issue with a flaw is dropped, and those that needed it inherit its blockers. A repository or item that the
+plan's readers may not see has the same flaw as one that does not exist.
+"""
+
+import heapq
+import re
+from collections import Counter
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import (
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_DEPENDENCIES,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
+    MAX_QUOTE_LENGTH,
+    LeftOut,
+    Proposal,
+    ProposedDependency,
+    ProposedIssue,
+    Verdict,
+)
+from bot.features.split.inheritance import inherit_needs, list_absent_needs
+from bot.features.split.wording import (
+    contains_whole_words,
+    do_titles_differ_in_meaning,
+    find_downloaded_urls,
+    find_urls,
+    normalize_to_words,
+    read_rendered_markdown,
+)
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.say.audience import Audience
+from bot.record.inbound import RepositorySnapshot
+from bot.state.feature_tables.agents import get_configured_profiles
+from bot.state.visibility import may_readers_know
+from bot.text.bot_address import is_addressed_to_bot
+from bot.text.hidden_text import strip_invisible_characters
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import Mention, find_line_mentions, parse_reference
+from bot.text.plain import sanitize_quotation, to_plain_line
+from bot.text.relations import Grammar
+from bot.text.skills import normalize_skill_name
+from bot.text.tfidf import TfidfIndex, count_terms
+from bot.vocabulary import FactId, IssueId, RepoId, RepoName
+from bot.work.endings import is_dropped
+from bot.work.graph import find_reachable
+from bot.work.plan import compute_progress
+
+MAX_SKILLS_PER_ISSUE = 5
+MAX_NEEDS_PER_ISSUE = 20
+DUPLICATE_TITLE_SIMILARITY = 0.8
+"""Two titles with at least this cosine similarity name the same work, unless something tells them apart."""
+MAX_COMPARED_ITEMS = 10_000
+"""The maximum number of items, newest first, whose titles are compared with the proposed ones."""
+MIN_QUOTE_CHARS = 12
+"""The minimum length of a quote from the plan, in code points. A quote of a whole line may be shorter."""
+
+_ISSUE_KEY = re.compile(r"N[1-9][0-9]?")
+_SKILL = re.compile(r"\w[\w+#.-]{0,29}")
+_MENTION = re.compile(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
+_ITEM_REFERENCE = re.compile(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
+_LIST_ITEM = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
+_REPOSITORY_WORD = r"(?:repo|repository|dépôt)"
+
+
+class Flaw(StrEnum):
+    """The kind of problem that a proposed issue, or a line that no issue covers, can have."""
+
+    MALFORMED = "malformed"
+    """The issue's key is invalid or taken, its title is empty, or a skill is not one word."""
+    TOO_LONG = "too-long"
+    """The issue's title or body is too long, or it has too many skills or dependencies."""
+    TOO_MANY = "too-many"
+    REPOSITORY = "repository"
+    """The issue's repository is not among those of :func:`list_destination_repos`."""
+    UNKNOWN_ITEM = "unknown-item"
+    CYCLE = "cycle"
+    DUPLICATE = "duplicate"
+    NO_QUOTE = "no-quote"
+    NO_CRITERIA = "no-criteria"
+    MENTION = "mention"
+    COMMAND = "command"
+    MARKUP = "markup"
+    """The issue has HTML, an image, or anything else that a reader would not see."""
+    ADDRESS = "address"
+    """The issue has a link or URL that the plan does not have.
+
+    In code, only a URL that a command fetches from another machine counts.
+    """
+    HIDDEN_NAME = "hidden-name"
+    PRIVATE_CODE = "private-code"
+    UNCOVERED = "uncovered"
+
+
+@dataclass(frozen=True, slots=True)
+class ProposalProblem:
+    """A flaw that was found in a proposal. It contains no words of a model."""
+
+    key: str
+    """The key of the issue, if that key is valid, or the id of an uncovered line."""
+    flaw: Flaw
+    item: IssueId | None = None
+    """The existing item that the issue repeats, or that would wait for it."""
+
+
+@dataclass(frozen=True, slots=True)
+class CheckedIssue:
+    """A proposed issue that has passed verification, and may be filed in ``repo``."""
+
+    issue: ProposedIssue
+    repo: RepoId
+    after: tuple[str, ...]
+    """The keys of the proposed issues that it depends on."""
+    waits_for: tuple[IssueId, ...]
+    """The existing items that it depends on."""
+    skipped_lines: tuple[FactId, ...] = ()
+    """The plan's lines of the dropped issues that this one needed. It waits for what those lines require."""
+
+
+@dataclass(frozen=True, slots=True)
+class VerifiedProposal:
+    """The result of verifying a proposal: the issues that may be filed, what is left out, and the problems."""
+
+    issues: tuple[CheckedIssue, ...]
+    """The issues that may be filed, each after those that it needs."""
+    left_out: tuple[LeftOut, ...]
+    """Every open line that none of the issues covers, and then the model's verdicts on other parts of the plan."""
+    problems: tuple[ProposalProblem, ...]
+    dependencies: tuple[ProposedDependency, ...] = ()
+    """The proposed dependencies. Only their reasons are verified here; ``dependency_check.py`` does the rest."""
+
+
+@dataclass(frozen=True, slots=True)
+class LookupFindings:
+    """What the planner's lookups have found out that the state does not know."""
+
+    repos_without_issues: frozenset[RepoId] = frozenset()
+    """The repositories that have issues turned off."""
+    quotes_private_code: Callable[[str, RepoId], bool] = lambda _text, _where: False
+    """Returns whether a text has code that the readers of a repository may not see."""
+
+
+def verify_proposal(
+    proposal: Proposal,
+    brief: Brief,
+    audience: Audience,
+    *,
+    by_model: bool = True,
+    findings: LookupFindings | None = None,
+) -> VerifiedProposal:
+    """Verify ``proposal``, drop its flawed issues, and return the others in dependency order with the problems found.
+
+    If ``by_model`` is false, issues need no quote and no acceptance criteria, and may have links and repeat
+    existing work.
+    """
+    verifier = _Verifier(proposal, brief, audience, by_model, findings or LookupFindings())
+    valid_issues = dict[str, CheckedIssue]()
+    problems = list[ProposalProblem]()
+    key_counts = Counter(issue.key for issue in proposal.issues)
+    for position, issue in enumerate(proposal.issues):
+        key = issue.key if _ISSUE_KEY.fullmatch(issue.key) else ""
+        if position >= MAX_PROPOSED_ISSUES:
+            problems.append(ProposalProblem(key, Flaw.TOO_MANY))
+        elif not key or key_counts[key] > 1:
+            problems.append(ProposalProblem(key, Flaw.MALFORMED))
+        elif issue_problems := [*verifier.find_problems(issue)]:
+            problems += issue_problems
+        else:
+            valid_issues[key] = verifier.normalize_issue(issue)
+    if by_model:
+        for problem in verifier.find_duplicates([*valid_issues.values()]):
+            problems.append(problem)
+            del valid_issues[problem.key]
+    needed_keys = {
+        key: [need for need in checked.after if need in valid_issues]
+        for key, checked in valid_issues.items()
+    }
+    cyclic_keys = [
+        key
+        for key in valid_issues
+        if any(key in _collect_transitive_needs(need, needed_keys) for need in needed_keys[key])
+    ]
+    problems += (ProposalProblem(key, Flaw.CYCLE) for key in cyclic_keys)
+    acyclic_issues = {
+        key: checked for key, checked in valid_issues.items() if key not in cyclic_keys
+    }
+    issues = _sort_by_dependencies(
+        verifier.inherit_blockers_of_dropped(proposal.issues, acyclic_issues, problems)
+    )
+    covered = {line for checked in issues for line in checked.issue.lines}
+    left_out = verifier.list_left_out(proposal.left_out, covered)
+    attempted_lines = {line for issue in proposal.issues for line in issue.lines}
+    if proposal.lines_read:  # The model need not explain the lines that it did not get to read.
+        attempted_lines |= {fact.id for fact in brief.theory[proposal.lines_read :]}
+    unexplained = (
+        entry.line
+        for entry in left_out
+        if by_model and not (entry.why or entry.line in attempted_lines)
+    )
+    problems += (ProposalProblem(line, Flaw.UNCOVERED) for line in unexplained)
+    dependencies = tuple(
+        replace(dependency, why=verifier.sanitize_reason(dependency.why))
+        for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
+    )
+    return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies)
+
+
+def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> list[CheckedIssue]:
+    """Return the verified ``issues`` without the one called ``key``. Those that needed it inherit its blockers."""
+    dropped = next(checked for checked in issues if checked.issue.key == key)
+    remaining: list[CheckedIssue] = []
+    for heir in issues:
+        if key in heir.after:
+            after = tuple(
+                dict.fromkeys(need for need in (*heir.after, *dropped.after) if need != key)
+            )
+            visible_blockers = (
+                blocker
+                for blocker in dropped.waits_for
+                if may_readers_know(audience.state, blocker.repo, heir.repo)
+            )
+            items = tuple(dict.fromkeys((*heir.waits_for, *visible_blockers)))
+            issue = replace(
+                heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items)))
+            )
+            remaining.append(replace(heir, issue=issue, after=after, waits_for=items))
+        elif heir is not dropped:
+            remaining.append(heir)
+    return remaining
+
+
+def list_destination_repos(plan: IssueId, audience: Audience) -> list[RepoId]:
+    """List the repositories in which ecos can file issues for ``plan``.
+
+    The plan's readers must be allowed to see such a repository, and its readers must be allowed to see the
+    plan.
+    """
+    state = audience.state
+    return [
+        repo
+        for repo, repository in state.repositories.items()
+        if repository.installation is not None
+        and not (repository.snapshot.archived or state.is_inaccessible(repository))
+        and audience.can_name_repo(repo)
+        and may_readers_know(state, plan.repo, repo)
+    ]
+
+
+def join_quotable_texts(brief: Brief) -> str:
+    """Join the texts that an issue may quote and repeat: the plan, a wish, and the proposal that the wish revises."""
+    texts = [brief.title, brief.text]
+    if brief.wish:
+        texts.append(brief.wish.words)
+        if brief.wish.earlier:
+            for issue in brief.wish.earlier.issues:
+                texts += (issue.title, issue.body, issue.quote)
+    return "\n".join(texts)
+
+
+def list_roster_skills(audience: Audience) -> list[str]:
+    """List the skills that somebody on the roster has."""
+    profiles = get_configured_profiles(audience.state).values()
+    return sorted({skill for profile in profiles for skill, _ in profile.skills})
+
+
+def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | None:
+    """Return the repository that ``written_name`` means, or None if there is none or the readers may not see it."""
+    owner, _, name = written_name.strip().rpartition("/")
+    names = name_lookup.build_name_resolver(audience.where, audience.state)
+    full_name = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
+    repository = audience.state.resolve_repository_name(full_name) if full_name else None
+    return (
+        repository.snapshot.id
+        if repository and audience.can_name_repo(repository.snapshot.id)
+        else None
+    )
+
+
+def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
+    """Return the item that ``written_name`` means, or None if there is none or the readers may not see it."""
+    mention = parse_reference(written_name.strip(), 0, _get_mention_grammar(audience))
+    return _resolve_mention(mention, audience) if mention else None
+
+
+def _resolve_mention(mention: Mention, audience: Audience) -> IssueId | None:
+    """Return the item that ``mention`` means, or None if it is unknown or the readers may not see it."""
+    target = name_lookup.look_up_mention(mention, audience.where, audience.state)
+    is_visible = (
+        target is not None
+        and target[1] in audience.state.items
+        and audience.can_see_item(target[1])
+    )
+    return target[1] if target and is_visible else None
+
+
+def _get_mention_grammar(audience: Audience) -> Grammar:
+    assert audience.state.app is not None, "no draft is made before ecos knows its account"
+    return name_lookup.get_thread_grammar(audience.state, audience.state.app, audience.where)
+
+
+class _Verifier:
+    """Checks the issues of one proposal against the plan, the state, and what their readers may see."""
+
+    def __init__(
+        self,
+        proposal: Proposal,
+        brief: Brief,
+        audience: Audience,
+        by_model: bool,
+        findings: LookupFindings,
+    ) -> None:
+        self._quotes_private_code = findings.quotes_private_code
+        self._brief = brief
+        self._audience = audience
+        self._by_model = by_model
+        self._state = audience.state
+        self._proposed_keys = {issue.key for issue in proposal.issues}
+        self._destinations = {
+            *list_destination_repos(brief.target, audience)
+        } - findings.repos_without_issues
+        self._quotable_text = join_quotable_texts(brief)
+        self._quotable_words = normalize_to_words(self._quotable_text)
+
+    def find_problems(self, issue: ProposedIssue) -> Iterator[ProposalProblem]:
+        """Yield the problems of one proposed issue: the flaws of its fields and texts, and the needs that it
+        cannot have.
+        """
+        for flaw in self._find_issue_flaws(issue):
+            yield ProposalProblem(issue.key, flaw)
+        repo = resolve_repository_name(issue.repository, self._audience)
+        for name in issue.needs[:MAX_NEEDS_PER_ISSUE]:
+            if problem := self._check_need(issue.key, name, repo):
+                yield problem
+
+    def _check_need(self, key: str, name: str, repo: RepoId | None) -> ProposalProblem | None:
+        """Return the problem that keeps the issue ``key`` in ``repo`` from waiting for ``name``, or None if
+        there is none.
+        """
+        if name in self._proposed_keys:
+            return None
+        item = resolve_item_name(name, self._audience)
+        if item is None or (
+            repo is not None and not may_readers_know(self._state, item.repo, repo)
+        ):
+            return ProposalProblem(key, Flaw.UNKNOWN_ITEM)
+        if self._brief.target in {
+            item,
+            *find_reachable(item, self._audience.work.list_awaited_items),
+        }:
+            return ProposalProblem(key, Flaw.CYCLE, item)
+        return None
+
+    def inherit_blockers_of_dropped(
+        self,
+        proposed: Sequence[ProposedIssue],
+        kept: Mapping[str, CheckedIssue],
+        problems: Sequence[ProposalProblem],
+    ) -> dict[str, CheckedIssue]:
+        """Return the ``kept`` issues, now also waiting for what the dropped ones needed and for open items
+        that those repeat.
+        """
+        audience = self._audience
+        dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
+        absent = {key: issue.needs[:MAX_NEEDS_PER_ISSUE] for key, issue in dropped.items()}
+        for problem in problems:
+            if problem.flaw is Flaw.DUPLICATE and problem.item and audience.is_open(problem.item):
+                absent[problem.key] += (str(audience.render_short_name(problem.item)),)
+        inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
+        heirs: dict[str, CheckedIssue] = {}
+        for key, heir in kept.items():
+            needs = [name for name in inherited[key] if not self._check_need(key, name, heir.repo)]
+            skipped = list_absent_needs(heir.issue.needs, absent)
+            lines = tuple(line for dropped_key in skipped for line in dropped[dropped_key].lines)
+            checked = self.normalize_issue(
+                replace(heir.issue, needs=tuple(needs[:MAX_NEEDS_PER_ISSUE]))
+            )
+            heirs[key] = replace(checked, skipped_lines=lines)
+        return heirs
+
+    def normalize_issue(self, issue: ProposedIssue) -> CheckedIssue:
+        """Turn an issue that has no problems into a ``CheckedIssue``, with its names resolved and written as
+        ecos writes them.
+        """
+        audience = self._audience
+        line_ids = {fact.id for fact in self._brief.theory}
+        repo = resolve_repository_name(issue.repository, audience)
+        assert repo is not None
+        after = tuple(dict.fromkeys(need for need in issue.needs if need in self._proposed_keys))
+        named_items = (
+            resolve_item_name(need, audience) for need in issue.needs if need not in after
+        )
+        items = tuple(dict.fromkeys(filter(None, named_items)))
+        skills = dict.fromkeys(map(normalize_skill_name, issue.skills))
+        roster_skills = list_roster_skills(audience)
+        cleaned = replace(
+            issue,
+            repository=str(audience.render_repo_name(repo)),
+            title=" ".join(issue.title.split()),
+            body=issue.body.strip(),
+            skills=tuple(
+                skill
+                for skill in skills
+                if skill in roster_skills or not (roster_skills and self._by_model)
+            ),
+            needs=(*after, *(str(audience.render_short_name(item)) for item in items)),
+            quote=sanitize_quotation(issue.quote),
+            lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
+        )
+        return CheckedIssue(cleaned, repo, after, items)
+
+    def list_left_out(
+        self, entries: Sequence[LeftOut], covered: Container[str]
+    ) -> tuple[LeftOut, ...]:
+        """Return the open lines that are not ``covered``, and then the model's verdicts on other parts of the plan.
+
+        Words that the plan lacks are not shown as the plan's.
+        """
+        lines = [line.id for line in self._brief.theory]
+        ids = {normalize_to_words(line.words): line.id for line in self._brief.theory}
+        left_out: dict[str, LeftOut] = {
+            line: LeftOut(line, "") for line in lines if line not in covered
+        }
+        for entry in entries:
+            line = ids.get(normalize_to_words(entry.line), entry.line)
+            reason = self.sanitize_reason(entry.why)
+            if not reason or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
+                continue
+            if line in lines:
+                left_out[line] = replace(entry, line=line, why=reason)
+            else:
+                words = sanitize_quotation(line) if self._is_quote_from_plan(line) else ""
+                left_out[words or reason] = replace(entry, line=words, why=reason)
+        return tuple(left_out.values())
+
+    def sanitize_reason(self, reason: str) -> str:
+        """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
+        line = to_plain_line(reason, MAX_QUOTE_LENGTH)
+        return "" if any(self._find_text_flaws(line, self._audience)) else line
+
+    def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
+        """Yield a problem for each of ``issues`` whose title repeats other work.
+
+        Each is compared with the plan's work, and with the items and the earlier proposed issues of its own
+        repository.
+        """
+        audience = self._audience
+        state = self._state
+        plan = self._brief.target
+        repos = {checked.repo for checked in issues}
+        work = compute_progress(plan, audience.work).items
+        same_repo_items = (
+            snapshot for snapshot in state.items.values() if snapshot.id.repo in repos
+        )
+        newest = heapq.nlargest(
+            MAX_COMPARED_ITEMS,
+            same_repo_items,
+            key=lambda snapshot: (snapshot.created_at, snapshot.id),
+        )
+        others = sorted(work.union(snapshot.id for snapshot in newest) - {plan})
+        titles: dict[IssueId | int, str] = {
+            item_id: audience.words(state.items[item_id].title) or ""
+            for item_id in others
+            if item_id in state.items and not is_dropped(item_id, state)
+        }
+        titles |= {position: checked.issue.title for position, checked in enumerate(issues)}
+        index = TfidfIndex((key, count_terms(title)) for key, title in titles.items())
+        for position, checked in enumerate(issues):
+            for other, score in index.search(count_terms(checked.issue.title)):
+                if score < DUPLICATE_TITLE_SIMILARITY:
+                    break
+                if isinstance(other, int):
+                    item = None
+                    earlier = issues[other]
+                    are_steps = (
+                        earlier.issue.key in checked.after or checked.issue.key in earlier.after
+                    )
+                    are_same_words = count_terms(titles[other]) == count_terms(checked.issue.title)
+                    counts = other < position and earlier.repo == checked.repo
+                    counts = counts and (are_same_words or not are_steps)
+                else:
+                    item = other
+                    counts = other.repo == checked.repo or other in work
+                if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
+                    yield ProposalProblem(checked.issue.key, Flaw.DUPLICATE, item)
+                    break
+
+    def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[Flaw]:
+        """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""
+        sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
+        limits = (
+            MAX_PROPOSED_TITLE_LENGTH,
+            MAX_PROPOSED_BODY_LENGTH,
+            MAX_SKILLS_PER_ISSUE,
+            MAX_NEEDS_PER_ISSUE,
+        )
+        if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
+            yield Flaw.TOO_LONG
+            return
+        if not (
+            issue.title.strip()
+            and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)
+        ):
+            yield Flaw.MALFORMED
+        if self._by_model and not self._is_quote_from_plan(issue.quote):
+            yield Flaw.NO_QUOTE
+        if self._by_model and not _LIST_ITEM.search(issue.body):
+            yield Flaw.NO_CRITERIA
+        repo = resolve_repository_name(issue.repository, self._audience)
+        destination_audience = self._audience
+        if repo is None or repo not in self._destinations:
+            yield Flaw.REPOSITORY
+        else:
+            repository = self._state.repositories[repo].snapshot
+            destination_audience = Audience(
+                self._state, destination_audience.words, destination_audience.pages, repository
+            )
+        for text in (issue.title, issue.body, *issue.skills):
+            yield from self._find_text_flaws(text, destination_audience)
+
+    def _is_quote_from_plan(self, quote: str) -> bool:
+        """Return whether ``quote`` is a long enough passage of the quotable texts, or a whole open line of the plan."""
+        words = normalize_to_words(quote)
+        if len(words) >= MIN_QUOTE_CHARS and words in self._quotable_words:
+            return True
+        return any(words == normalize_to_words(line.words) for line in self._brief.theory)
+
+    def _find_text_flaws(self, text: str, destination_audience: Audience) -> Iterator[Flaw]:
+        """Yield the flaws of one text of an issue, such as mentions, commands, unknown links and hidden names.
+
+        ``destination_audience`` is the issue's readers once it is filed.
+        """
+        prose, links, has_hidden_parts = read_rendered_markdown(text)
+        if has_hidden_parts or strip_invisible_characters(text) != text:
+            yield Flaw.MARKUP
+        if _MENTION.search(prose):
+            yield Flaw.MENTION
+        slug = self._state.app.slug if self._state.app else "ecos"
+        if any(is_addressed_to_bot(line, slug) for line in f"{text}\n{prose}".splitlines()):
+            yield Flaw.COMMAND
+        addresses = {*links, *find_urls(prose), *find_downloaded_urls(text)}
+        if self._by_model and not addresses <= find_urls(self._quotable_text):
+            yield Flaw.ADDRESS
+        if not self._are_references_valid(text, prose, destination_audience):
+            yield Flaw.UNKNOWN_ITEM
+        if any(
+            self._reveals_hidden_repo(f"{text}\n{prose}", hidden_repo)
+            for hidden_repo in self._list_hidden_repos(destination_audience)
+        ):
+            yield Flaw.HIDDEN_NAME
+        repos = {
+            self._brief.target.repo,
+            *([destination_audience.where.id] if destination_audience.where else ()),
+        }
+        if any(self._quotes_private_code(text, repo) for repo in repos):
+            yield Flaw.PRIVATE_CODE
+
+    def _are_references_valid(self, text: str, prose: str, destination_audience: Audience) -> bool:
+        """Return whether each reference in ``text`` means the same known item in the proposal and in the filed issue.
+
+        An unknown reference is allowed if the plan has it too: it may be an upstream item, or a name such as
+        PKCS#11.
+        """
+        grammar = _get_mention_grammar(self._audience)
+        mentions = (
+            sighting.mention
+            for line in parse_markdown(text).lines
+            for sighting in find_line_mentions(line, text, grammar)
+        )
+        cited: dict[str, Mention | None] = {
+            text[mention.start : mention.end]: mention for mention in mentions
+        }
+        cited |= {
+            reference: parse_reference(reference, 0, grammar)
+            for reference in _ITEM_REFERENCE.findall(prose)
+        }
+        for words, mention in cited.items():
+            item = mention and _resolve_mention(mention, self._audience)
+            filed = mention and _resolve_mention(mention, destination_audience)
+            if item != filed or not (
+                item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)
+            ):
+                return False
+        return True
+
+    def _list_hidden_repos(self, destination_audience: Audience) -> Iterator[RepositorySnapshot]:
+        """Yield the repositories that the plan's readers, or the readers of the filed issue, may not know of."""
+        for repo, repository in self._state.repositories.items():
+            if not (
+                self._audience.can_name_repo(repo) and destination_audience.can_name_repo(repo)
+            ):
+                yield repository.snapshot
+
+    def _reveals_hidden_repo(self, text: str, hidden: RepositorySnapshot) -> bool:
+        """Return whether ``text`` gives away the name of the repository ``hidden``.
+
+        A name that the plan has, or that a visible repository has too, reveals nothing.
+        """
+        name = hidden.name.name
+        folded = text.casefold()
+        if name.casefold() not in folded:
+            return False
+        if contains_whole_words(text, re.escape(str(hidden.name))):
+            return not contains_whole_words(self._quotable_text, re.escape(str(hidden.name)))
+        word = re.escape(name)
+        if resolve_repository_name(name, self._audience) not in (
+            None,
+            hidden.id,
+        ) or contains_whole_words(self._quotable_text, word):
+            return False
+        if not name.isalpha():
+            return contains_whole_words(text, word)
+        # It may be an ordinary word, unless it has the name's capitals within a sentence.
+        with_capitals = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
+        as_repository = (
+            rf"`{word}`|{word} ?#[0-9]+|{word} {_REPOSITORY_WORD}|{_REPOSITORY_WORD} {word}"
+        )
+        return contains_whole_words(
+            text, as_repository if name.islower() else f"{as_repository}|{with_capitals}"
+        )
+
+
+def _collect_transitive_needs(key: str, needed_keys: Mapping[str, Sequence[str]]) -> set[str]:
+    """Return ``key`` and the keys of all issues that it needs directly or indirectly."""
+    reached_keys = [key]
+    for current in reached_keys:
+        reached_keys.extend(other for other in needed_keys[current] if other not in reached_keys)
+    return {*reached_keys}
+
+
+def _sort_by_dependencies(issues: Mapping[str, CheckedIssue]) -> tuple[CheckedIssue, ...]:
+    """Return ``issues`` with each after those that it needs, and otherwise in the proposal's order."""
+    placed: dict[str, CheckedIssue] = {}
+
+    def place_after_needs(key: str) -> None:
+        for other in issues[key].after:
+            if other not in placed:
+                place_after_needs(other)
+        placed.setdefault(key, issues[key])
+
+    for key in issues:
+        place_after_needs(key)
+    return tuple(placed.values())

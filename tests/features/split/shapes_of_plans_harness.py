@@ -1,0 +1,14 @@
+"""Helpers that ``test_shapes_of_plans.py`` shares with other tests."""
+
+from bot.features.split import comment
+from tests.features.split.split_harness import HERE
+
+
+def read_issues(world):
+    return comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
+
+
+def read_needs(world):
+    issues = read_issues(world)
+    titles = {issue.key: issue.title for issue in issues}
+    return {issue.title: [titles.get(need, need) for need in issue.needs] for issue in issues}

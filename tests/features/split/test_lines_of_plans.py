@@ -1,0 +1,128 @@
+"""How a split turns a plan's lines into issues, and how it interacts with the other kinds of draft."""
+
+import pytest
+
+from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
+from bot.features.split import comment
+from bot.state.repo_settings import list_masters_in_order
+from tests.features.plan_lines.lines_harness import Plan
+from tests.features.polling.harness import PollingHarness
+from tests.features.split.split_harness import HERE, start_with_split_proposal
+
+NESTED = """- [ ] Gift cards
+  - [ ] Write tests
+  - [ ] FLUENCE#20
+- [ ] Invoice export
+  - [ ] Write tests
+
+## Web
+- [ ] Deploy
+- [ ] Add a logo
+
+## Server
+- [ ] Deploy
+"""
+
+
+@pytest.mark.long
+def test_split_proposes_parent_tasks_and_prefixes_duplicate_titles_with_their_parent() -> None:
+    world = start_with_split_proposal(NESTED)
+    issues = {
+        issue.title: issue
+        for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
+    }
+
+    assert {title: issue.needs for title, issue in issues.items()} == {
+        "Gift cards": ("N2", "FLUENCE#20"),
+        "Gift cards: Write tests": (),
+        "Invoice export": ("N4",),
+        "Invoice export: Write tests": (),
+        "Web: Deploy": (),
+        "Add a logo": (),
+        "Server: Deploy": (),
+    }
+    assert "under `Gift cards`" in issues["Gift cards: Write tests"].body
+    world.tell("/ecos approve")
+    assert world.counts() == (8, 0)
+
+
+@pytest.mark.long
+def test_split_preserves_code_and_symbols_in_issue_titles() -> None:
+    same = [
+        "add `GET /v1/<id>` endpoint",
+        "Upgrade to `@types/node` 22",
+        'Serve /health if a < b, and say "ok" -> done',
+        "`/ecos split` in the manual",
+        "Return `Vec<T>`s",
+    ]
+    changed = {
+        "Pin @types/jest, ask @rita": "Pin `@types/jest`, ask rita",
+        r"Escape \<b> in names": "Escape `<b>` in names",
+    }
+    lines = [*same, *changed]
+    world = start_with_split_proposal(
+        "".join(f"- [ ] {line}\n" for line in (*lines, "Use `@a/b <c>` " * 15))
+    )
+    world.tell("/ecos approve")
+
+    *titles, cut = (issue.title for issue in world.filed())
+    assert titles == [changed.get(line, line) for line in lines]
+    assert (cut.startswith("Use `@a/b <c>` Use"), len(cut) <= MAX_PROPOSED_TITLE_LENGTH) == (
+        True,
+        True,
+    )
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("polls", [False, True])
+def test_auto_ticked_checkboxes_do_not_make_a_split_proposal_stale(polls: bool) -> None:
+    plan = Plan(PollingHarness() if polls else None)
+    plan.write(f"{plan.text}- [ ] Translate the manual\r\n")
+    plan.say("docs --tick")
+    plan.say("split")
+    plan.close(plan.first)
+    plan.close(plan.second)
+    assert plan.now.count("[x]") == 2
+
+    assert "N1 is filed as" in plan.say("approve")
+
+
+@pytest.mark.long
+def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_lines() -> None:
+    world = start_with_split_proposal(
+        "- [ ] Alerts on slow agents\n\n## Out of scope\n- [ ] Mobile app\n"
+    )
+    world.change(("N1 `Alerts on slow agents`", "N1 `Page somebody`"))
+    world.tell("/ecos approve")
+
+    text = world.tell("/ecos docs --link-theory")
+
+    (row,) = (line for line in text.splitlines() if "Alerts on slow agents" in line)
+    assert row.endswith("32) is still open.")
+    assert "Mobile app" not in text
+
+
+@pytest.mark.long
+def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_issues() -> None:
+    world = start_with_split_proposal()
+    assert "/ecos track" not in world.tell("/ecos approve")
+    plan = world.open("anna", "WAZAA", "Shop", "- [ ] Sell gift cards")
+    world.tell("/ecos split", where=plan)
+
+    assert "/ecos track" not in world.tell("/ecos approve", where=plan)
+    world.tell("/ecos undo split", where=plan)
+    said = "\n".join(world.list_reply_texts(plan))
+    assert world.id(plan) in list_masters_in_order(world.state)
+    assert "issues/36)) that nobody has touched. A reply in" in said
+
+
+@pytest.mark.long
+def test_plan_line_naming_a_repository_is_proposed_in_that_repository() -> None:
+    world = start_with_split_proposal()
+    lines = "- [ ] Draw a chart in gerivdb/FLUENCE\n- [ ] Sort the helpers in src/util"
+    plan = world.open("anna", "WAZAA", "Shop", lines)
+
+    world.tell("/ecos split", where=plan)
+
+    said = "\n".join(world.list_reply_texts(plan))
+    assert (said.count("repository: FLUENCE"), said.count("repository: WAZAA")) == (1, 1)
