@@ -5,8 +5,8 @@ proposed in the thread, where people edit, approve or reject it. An approved dra
 and, with `--auto-update`, is drafted again when its facts change.
 
 The findings of a closed session are proposed in the same way, and become a section of their own. So do updates from
-linked master issues, a summary, a changelog and a bibliography (``research/``). ``split/`` proposes new issues, and
-``lines/`` edits of a plan's own lines. ``plan_files/`` makes a master issue from a file.
+linked master issues, a summary, a changelog and a bibliography (``research/``). The features ``split`` and
+``plan_lines`` add further kinds of drafts.
 
 Read ``purposes.py``, ``commands.py`` and ``facts.py`` first, then ``handlers.py`` and ``rule.py``, which decide.
 ``writers/`` makes the texts, ``section.py`` writes them. Writers and ``watchers/`` run only on the leader.
