@@ -12,6 +12,7 @@ from enum import Enum, auto
 from pathlib import Path
 from typing import Any
 
+from bot.backoff import compute_backoff
 from bot.crews.llm import errors
 from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
@@ -297,7 +298,7 @@ class ModelClient:
         start = self.clock()
         self.sleep(
             min(
-                max(requested_seconds, INITIAL_BACKOFF_SECONDS * 2 ** (attempt - 1)),
+                max(requested_seconds, compute_backoff(INITIAL_BACKOFF_SECONDS, attempt - 1)),
                 millis_left / 1000,
             )
         )

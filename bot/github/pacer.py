@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
+from bot.backoff import compute_backoff
 from bot.github.limits import (
     RateLimits,
     find_reset_if_nearly_exhausted,
@@ -25,7 +26,8 @@ from bot.vocabulary import Duration, InstallationId, Instant
 
 READ_POINTS = 1
 WRITE_POINTS = 5
-MAX_BACKOFF_DOUBLINGS = 6
+MAX_BACKOFF_FACTOR = 64
+"""The wait after a rate limit that names no end grows to at most this many times the first wait."""
 FOREGROUND_RESERVE_DIVISOR = 5
 """One part in this many of each allowance is reserved for calls that somebody waits for. So is half of each burst."""
 MIN_SPEED = 1 / 8
@@ -215,9 +217,10 @@ class Pacer:
             return
         until = read_retry_time(outcome, now)
         if is_rate_limited(outcome):
-            doublings = min(usage.strikes, MAX_BACKOFF_DOUBLINGS)
+            first_wait = self._limits.unexplained_wait
+            wait = compute_backoff(first_wait, usage.strikes, MAX_BACKOFF_FACTOR * first_wait)
             usage.strikes += 1
-            until = until or Instant(now + self._limits.unexplained_wait * 2**doublings)
+            until = until or Instant(now + wait)
             if is_secondary_limit(outcome):
                 self._slow_down(usage, until, now)
         elif outcome.status < 400:

@@ -7,6 +7,7 @@ from contextlib import aclosing
 from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.vocabulary import Duration
 
@@ -50,13 +51,14 @@ class BotConnection:
         self, operation: Operation[Params, Result], params: Params, token: str = ""
     ) -> Result:
         """Call ``operation``, and retry with exponential backoff until the bot answers."""
-        pause = INITIAL_BACKOFF_SECONDS
+        failures = 0
         while True:
             try:
                 return await self.call(operation, params, token)
             except Outage:
+                pause = compute_backoff(INITIAL_BACKOFF_SECONDS, failures, MAX_BACKOFF_SECONDS)
                 await asyncio.sleep(pause)
-                pause = min(2 * pause, MAX_BACKOFF_SECONDS)
+                failures += 1
 
     async def _send(
         self, operation: Operation[Params, Result], params: Params, token: str

@@ -10,6 +10,7 @@ from typing import Any, Protocol
 
 import structlog
 
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.system.tasks import cancel_and_wait
 
@@ -111,18 +112,17 @@ async def run_and_record_fault(
 
 async def _run_with_restarts(name: str, part: RestartablePart) -> None:
     """Run ``part`` forever, restarting it after a delay each time it ends. Repeated bugs lengthen the delay."""
-    delay = RESTART_DELAY_SECONDS
+    doublings = 0
 
     async def run_and_update_delay() -> None:
-        nonlocal delay
+        nonlocal doublings
         try:
             await part.run()
         finally:
-            delay = (
-                min(2 * delay, MAX_RESTART_DELAY_SECONDS) if part.fault else RESTART_DELAY_SECONDS
-            )
+            doublings = doublings + 1 if part.fault else 0
 
     while True:
         if not await run_and_record_fault(name, part, run_and_update_delay):
-            delay = RESTART_DELAY_SECONDS
+            doublings = 0
+        delay = compute_backoff(RESTART_DELAY_SECONDS, doublings, MAX_RESTART_DELAY_SECONDS)
         await asyncio.sleep(delay)

@@ -13,6 +13,7 @@ from pathlib import Path
 import httpx
 
 from bot.api.shared_socket import Shared
+from bot.backoff import compute_backoff
 from bot.cli.client import local_bot
 from bot.cli.client.supervised import STOP_TIMEOUT_SECONDS
 from bot.cluster.group.local import LOOPBACK, LocalGroup
@@ -68,7 +69,7 @@ class SupervisedProcess(ABC):
 
         That error is stored in ``fault``. Cancelling this coroutine leaves the process running.
         """
-        backoff = INITIAL_BACKOFF_S
+        restarts = 0
         while True:
             started_at = time.monotonic()
             try:
@@ -83,10 +84,11 @@ class SupervisedProcess(ABC):
                 if exit_code > 0:
                     outcome += f" ({self._read_last_log_line()})"
             if time.monotonic() > started_at + BACKOFF_RESET_AFTER_S:
-                backoff = INITIAL_BACKOFF_S
+                restarts = 0
+            backoff = compute_backoff(INITIAL_BACKOFF_S, restarts, MAX_BACKOFF_S)
             self._print_line(f"{self.name} {outcome}; restart in {backoff:g} s")
             await asyncio.sleep(backoff)
-            backoff = min(2 * backoff, MAX_BACKOFF_S)
+            restarts += 1
 
     async def stop(self) -> None:
         if self._process is not None:

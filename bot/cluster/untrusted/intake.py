@@ -11,6 +11,7 @@ from collections.abc import Callable
 
 import structlog
 
+from bot.backoff import compute_backoff
 from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.cluster.untrusted.review import DUPLICATE_REFUSAL
 from bot.cluster.untrusted.timeouts import PbftTimeouts
@@ -96,7 +97,8 @@ class MissedWebhookSweeper:
                 self._round += 1
                 for attempt, tries in self._due_by_round.pop(self._round, ()):
                     if await self._try_to_recover(attempt, tries) and tries < MAX_RECOVERY_TRIES:
-                        self._due_by_round[self._round + 2**tries].append((attempt, tries + 1))
+                        due_round = self._round + compute_backoff(1, tries)
+                        self._due_by_round[due_round].append((attempt, tries + 1))
 
     def _schedule_delivery_check(self, attempt: DeliveryAttempt) -> None:
         """Schedule a check whether a newly listed delivery has reached the log.

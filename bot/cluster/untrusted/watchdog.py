@@ -9,14 +9,15 @@ from itertools import count
 
 import structlog
 
+from bot.backoff import compute_backoff
 from bot.cluster.pbft.engine import PbftEngine
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.replica import Replica
 
 CHECKS_PER_PERIOD = 10
 """How often the watchdog looks at the oldest cause in each period."""
-MAX_BACKOFF_DOUBLINGS = 5
-"""How often the backoff for an overdue cause may double.
+MAX_BACKOFF_CHECKS = 32 * CHECKS_PER_PERIOD
+"""The longest backoff for an overdue cause, counted in checks.
 
 A cause that was overdue is ignored for one period, then for two, and so on, since GitHub may fail for every
 primary.
@@ -52,10 +53,8 @@ async def watch_primary(engine: PbftEngine, replica: Replica, period_seconds: fl
         elif cause is not None and check_number - watched_since >= CHECKS_PER_PERIOD:
             log.warning("asking for another primary: a cause is overdue", cause=cause)
             overdue_count = backoffs.get(cause, (0, 0))[1]
-            backoffs[cause] = (
-                check_number + (CHECKS_PER_PERIOD << min(overdue_count, MAX_BACKOFF_DOUBLINGS)),
-                overdue_count + 1,
-            )
+            skipped_checks = compute_backoff(CHECKS_PER_PERIOD, overdue_count, MAX_BACKOFF_CHECKS)
+            backoffs[cause] = (check_number + skipped_checks, overdue_count + 1)
             engine.request_view_change()
 
 

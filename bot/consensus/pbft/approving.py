@@ -6,14 +6,15 @@ that a quorum has approved. All honest replicas will then approve them, and a di
 change.
 """
 
+from bot.backoff import compute_backoff
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Digest, Request, Requests, hash_request
 from bot.consensus.quorum import NodeId
 
 MAX_REASON_LENGTH = 300
 """How many characters of the reason for a refusal are kept."""
-MAX_RESEND_DOUBLINGS = 4
-"""How often the pause before a request is sent again may double."""
+MAX_RESEND_FACTOR = 16
+"""The pause before a request is sent again grows to at most this many times the first pause."""
 
 
 def submit_request(member: PbftMember, request: Request) -> Digest:
@@ -116,7 +117,8 @@ def expire_and_resend_requests(member: PbftMember) -> None:
             and len(pool.outgoing_requests) < options.batch
         ):
             waiting.repeats += 1
-            waiting.again_at = now + (options.again << min(waiting.repeats, MAX_RESEND_DOUBLINGS))
+            longest_pause = MAX_RESEND_FACTOR * options.again
+            waiting.again_at = now + compute_backoff(options.again, waiting.repeats, longest_pause)
             pool.outgoing_requests.append(waiting.request)
             if approved:
                 pool.outgoing_approvals.append(digest)

@@ -6,6 +6,7 @@ view when f + 1 replicas want that. So a replica with a slow connection does not
 
 from collections.abc import Sequence
 
+from bot.backoff import compute_backoff
 from bot.consensus.pbft import executing, ordering
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import (
@@ -23,7 +24,8 @@ from bot.consensus.pbft.messages import (
 from bot.consensus.pbft.storage import RecordKind
 from bot.consensus.quorum import NodeId
 
-MAX_TIMEOUT_DOUBLINGS = 5
+MAX_TIMEOUT_FACTOR = 32
+"""The timeout of a view grows to at most this many times the first timeout."""
 MAX_CERTIFICATE_BYTES = 1_024
 """How many bytes a view change may have for each sequence number.
 
@@ -33,7 +35,8 @@ A new view must hold the view changes of a quorum in one message.
 
 def check_view_timer(member: PbftMember) -> None:
     """Ask for a view change if the primary is late or silent, has lied, or skips a request. Call it at each tick."""
-    timeout = member.options.timeout << min(member.failed_views, MAX_TIMEOUT_DOUBLINGS)
+    longest_timeout = MAX_TIMEOUT_FACTOR * member.options.timeout
+    timeout = compute_backoff(member.options.timeout, member.failed_views, longest_timeout)
     awaited = _get_timer_subject(member)
     if awaited != member.view_timer[0]:
         member.view_timer = (awaited, member.ticks)

@@ -21,7 +21,7 @@ from bot.github.writes.classify import (
     RetryLater,
     Success,
     classify_outcome,
-    compute_backoff,
+    compute_retry_delay,
     postpone_or_give_up,
     send_and_classify,
 )
@@ -113,7 +113,7 @@ async def _perform_merge_step(task: Task) -> WriteResult:
         verdict = await judge_candidate(candidate, send_and_record_time)
     except Outage as outage:
         retry_at = Instant(
-            response_times[-1] + compute_backoff(MIN_RETRY_DELAY, task.tries.failure_count)
+            response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)
         )
         return postpone_or_give_up(
             task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False)

@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from functools import partial
 from hashlib import sha256
 
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.features.polling import comparing, schedule
 from bot.features.polling.ci_results import CiResultPoll
@@ -32,7 +33,7 @@ from bot.orchestrator.inputs.admission import (
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.freshness import can_repo_change
-from bot.orchestrator.runtime.limits import MAX_BACKOFF_DOUBLINGS, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport
@@ -397,10 +398,9 @@ class Poller(FeatureWorker):
                     context.freshness.notify_listeners()
             else:
                 context.on_caught_up()
-                served.again = Instant(
-                    context.now + min(context.limits.first_retry << failures, HOUR)
-                )
-                failures = min(failures + 1, MAX_BACKOFF_DOUBLINGS)
+                pause = compute_backoff(context.limits.first_retry, failures, HOUR)
+                served.again = Instant(context.now + pause)
+                failures += 1
 
     async def _poll_in_turn(self, repo: RepoId, served: _PolledRepository) -> None:
         """Poll one repository once, after waiting until fewer than ``MAX_CONCURRENT_POLLS`` others are being read."""

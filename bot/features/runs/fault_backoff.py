@@ -3,6 +3,7 @@
 This module does no IO.
 """
 
+from bot.backoff import compute_backoff
 from bot.frozen import replace
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AttemptEnding
 from bot.state.feature_tables.attempts import Booking, ProfileAccount, ProfilePause, RunnerBackoff
@@ -27,7 +28,7 @@ _WORKING_AGENT_ENDINGS = frozenset(
 
 def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
     """Return the time of the next try. The wait doubles with each consecutive fault, up to ``MAX_BACKOFF``."""
-    return Instant(now + min(INITIAL_BACKOFF << min(earlier_faults, 10), MAX_BACKOFF))
+    return Instant(now + compute_backoff(INITIAL_BACKOFF, earlier_faults, MAX_BACKOFF))
 
 
 def update_pause(

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.github.limits import is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
@@ -105,7 +106,7 @@ def _classify_and_parse(
         return replace(result, body=read(result.body))
     except Outage as unreadable:
         retry_at = Instant(
-            timed_outcome.at + compute_backoff(MIN_RETRY_DELAY, task.tries.failure_count)
+            timed_outcome.at + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)
         )
         return RetryLater(str(unreadable), timed_outcome.at, retry_at, uncertain=call.is_write)
 
@@ -116,7 +117,7 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
     ``tries`` is the number of earlier failures, with which the delay grows.
     """
     answered_at = timed_outcome.at
-    retry_at = Instant(answered_at + compute_backoff(MIN_RETRY_DELAY, tries))
+    retry_at = Instant(answered_at + compute_retry_delay(MIN_RETRY_DELAY, tries))
     match timed_outcome.outcome:
         case NoAnswer(reason, sent):
             return RetryLater(reason, answered_at, retry_at, uncertain=sent and call.is_write)
@@ -125,7 +126,9 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
         case GitHubAnswer() as answer if is_rate_limited(answer) or _is_422_with_message(
             answer, TOO_QUICK_MESSAGE
         ):
-            default_retry_at = Instant(answered_at + compute_backoff(RATE_LIMIT_RETRY_DELAY, tries))
+            default_retry_at = Instant(
+                answered_at + compute_retry_delay(RATE_LIMIT_RETRY_DELAY, tries)
+            )
             return RetryLater(
                 _describe_failed_answer(answer),
                 answered_at,
@@ -191,9 +194,9 @@ def label_failure(outcome: Outcome) -> str | None:
             )
 
 
-def compute_backoff(shortest: Duration, tries: int) -> Duration:
+def compute_retry_delay(shortest: Duration, tries: int) -> Duration:
     """Return the delay ``shortest``, doubled for each earlier try, up to a quarter of an hour."""
-    return Duration(min(shortest << min(tries, 20), MAX_RETRY_DELAY))
+    return Duration(compute_backoff(shortest, tries, MAX_RETRY_DELAY))
 
 
 def postpone_or_give_up(task: Task, result: Denied | RetryLater) -> Postponed | GivenUp:

@@ -14,6 +14,7 @@ from typing import TypeVar
 
 import structlog
 
+from bot.backoff import compute_backoff
 from bot.errors import BrokenInvariant, Outage
 from bot.messaging.bus.port import Bus
 from bot.record import codec
@@ -227,7 +228,8 @@ class JobQueue:
         if job.state is JobState.RUNNING and job.until <= now:
             reason = f"no sign of life for {self.limits.lease / 1000:g} s"
             return self._mark_failed(job, reason, job.until)
-        latest = Instant(now + self.limits.lease + (self.limits.pause << self.limits.attempts))
+        longest_pause = compute_backoff(self.limits.pause, self.limits.attempts)
+        latest = Instant(now + self.limits.lease + longest_pause)
         return replace(job, until=latest) if job.until > latest else job  # the clock was set back
 
     def _extend_lease(self, job: Job) -> Job:
@@ -239,7 +241,7 @@ class JobQueue:
         attempts are left.
         """
         doublings = min(max(job.attempts, 1), self.limits.attempts) - 1
-        delay_ms = random.randint(0, self.limits.pause << doublings)  # noqa: S311 jitter
+        delay_ms = random.randint(0, compute_backoff(self.limits.pause, doublings))  # noqa: S311 jitter
         return replace(
             job,
             state=JobState.DEAD if job.attempts >= self.limits.attempts else JobState.WAITING,

@@ -9,6 +9,7 @@ from collections import deque
 from collections.abc import Callable, Hashable
 from typing import Protocol, TypeGuard
 
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.limits import is_rate_limited
@@ -353,7 +354,7 @@ class DecisionWorker:
         progress.targets = MAX_TARGETS
         progress.disputes = progress.disputes + 1
         if progress.disputes <= MAX_QUICK_DISPUTE_RETRIES:
-            return Duration(DISPUTE_BACKOFF_BASE << progress.disputes)
+            return Duration(compute_backoff(DISPUTE_BACKOFF_BASE, progress.disputes))
         message = f"the other replicas refuse its decision: {reason}"
         return Duration(
             context.postpone_work(

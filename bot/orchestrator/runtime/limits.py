@@ -1,13 +1,11 @@
 """Defines a replica's timeouts, retry delays, polling intervals and limits on concurrency."""
 
+from bot.backoff import compute_backoff
 from bot.crews import settings
 from bot.frozen import dataclass, field
 from bot.github.writes.task import WriteTimeouts
 from bot.record.draft import PROPOSAL_EXPIRY, ModelUsage
 from bot.vocabulary import DAY, HOUR, Duration
-
-MAX_BACKOFF_DOUBLINGS = 20
-"""The largest exponent of the backoff. The longest pause is reached long before it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,5 +109,4 @@ class Limits:
 
     def compute_backoff(self, failures: int) -> Duration:
         """Return how long to wait before the next try, after ``failures`` failures in a row."""
-        doubled = self.first_retry << min(failures, MAX_BACKOFF_DOUBLINGS)
-        return Duration(min(doubled, self.longest_retry))
+        return Duration(compute_backoff(self.first_retry, failures, self.longest_retry))

@@ -6,13 +6,13 @@ decided, so a person's command waits for at most one page of each installation.
 
 from collections.abc import Callable, Iterable, Iterator
 
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park_failed_work
-from bot.orchestrator.runtime.limits import MAX_BACKOFF_DOUBLINGS
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
 from bot.orchestrator.sync.repository_import import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
@@ -253,9 +253,7 @@ class ImportWorker:
         unread = progress.lists.unread
         progress.again = NEVER
         if unread:
-            pause = min(
-                self.context.limits.suspended << min(progress.ends, MAX_BACKOFF_DOUBLINGS), DAY
-            )
+            pause = compute_backoff(self.context.limits.suspended, progress.ends, DAY)
             progress.ends += 1
             progress.again = Instant(now + pause)
             reason = f"not complete: {'; '.join(unread.values())}"

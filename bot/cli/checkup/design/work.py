@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from bot.backoff import compute_backoff
 from bot.cli.checkup.design.model import (
     START_BOT_ADVICE,
     DesignFinding,
@@ -51,7 +52,9 @@ def _check_model_retries(crews: CrewSettings) -> Iterator[DesignFinding]:
     tries = crews.model.attempts
     timeout_seconds = crews.model.timeout // 1000
     earlier_tries_seconds = (tries - 1) * timeout_seconds
-    backoff_seconds = INITIAL_BACKOFF_SECONDS * (2 ** (tries - 1) - 1)
+    backoff_seconds = sum(
+        compute_backoff(INITIAL_BACKOFF_SECONDS, retry) for retry in range(tries - 1)
+    )
     retries_text = f"A call to the model gets {tries} tries of {timeout_seconds} s"
     if crews.deadline / 1000 <= earlier_tries_seconds + backoff_seconds:
         yield DesignFinding(

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from threading import Thread
 
+from bot.backoff import compute_backoff
 from bot.config.research import ResearchSettings
 from bot.orchestrator.runtime.paper_library import (
     REQUEST_INTERVAL_SECONDS,
@@ -72,7 +73,7 @@ class PaperServices:
                 return await self._fetch_in_thread(query)
             except ServiceUnavailable as error:
                 last_failure = str(error)
-                pause = max(min(error.wait, SECONDS_PER_DAY), pause * 2**attempt)
+                pause = max(min(error.wait, SECONDS_PER_DAY), compute_backoff(pause, attempt))
             finally:
                 self._next_request_at[service] = self._now() + pause
         raise ServiceUnavailable(last_failure)

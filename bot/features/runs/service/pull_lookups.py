@@ -5,6 +5,7 @@ from contextlib import suppress
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
+from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.runs.branches import fetch_pull_from_github, get_head_branch_name
@@ -105,9 +106,8 @@ class ConflictPoller:
             polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
             if polled_version != version or due_at <= now:
                 unanswered_count = unanswered_count if polled_version == version else 0
-                wait = min(
-                    MIN_CONFLICT_POLL_INTERVAL << min(unanswered_count, 10),
-                    MAX_CONFLICT_POLL_INTERVAL,
+                wait = compute_backoff(
+                    MIN_CONFLICT_POLL_INTERVAL, unanswered_count, MAX_CONFLICT_POLL_INTERVAL
                 )
                 self._polls[pull] = version, Instant(now + wait), unanswered_count + 1
                 requests.append(self._poll_pull(caller, pull, version))
