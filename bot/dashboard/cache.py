@@ -13,6 +13,7 @@ from time import monotonic, thread_time
 
 import structlog
 
+from bot.bounded_cache import BoundedCache
 from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.dashboard.titles import TitleCache
@@ -71,7 +72,9 @@ class PageCache:
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
         self._titles = parts.get_shared(TitleCache)
-        self._slots: defaultdict[str, dict[Hashable, _CacheSlot]] = defaultdict(dict)
+        self._slots: defaultdict[str, BoundedCache[Hashable, _CacheSlot]] = defaultdict(
+            lambda: BoundedCache(MAX_RESULTS_PER_KIND)
+        )
         self._jobs = SharedJobs[_CachedResult](max_concurrent=2)
         self._refresh_lock = asyncio.Lock()
         self._min_applied_index = Index(0)
@@ -96,9 +99,9 @@ class PageCache:
             frozenset(state.repositories),
             frozenset(state.include_unreachable_repos().repositories),
         )
-        slots[key] = slot = slots.pop(key, None) or _CacheSlot()
-        if len(slots) > MAX_RESULTS_PER_KIND:
-            slots.pop(next(iter(slots))).due = None
+        slot = slots.pop(key) or _CacheSlot()
+        for dropped_slot in slots.put(key, slot):
+            dropped_slot.due = None
         while (result := slot.result) is None or not self._is_usable(result, viewer):
             slot.due = None
             result = await self._jobs.run(

@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from bot.bounded_cache import BoundedCache
 from bot.dashboard import replay
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.threads import SharedJobs, run_in_thread
@@ -37,7 +38,7 @@ class PastStates:
     def __init__(self, parts: BotParts) -> None:
         self._ledger = parts.ledger
         self._parts = parts
-        self._cached_states: dict[tuple[IssueId, Index], State] = {}
+        self._cached_states = BoundedCache[tuple[IssueId, Index], State](MAX_CACHED_STATES)
         self._jobs = SharedJobs[State](max_concurrent=1)
         self._pending_slots = asyncio.Semaphore(MAX_PENDING_REPLAYS)
         self._spare_process: ChildProcess | None = None
@@ -77,9 +78,7 @@ class PastStates:
     async def _replay_and_cache(self, master: IssueId, upto: Index) -> State:
         state = await self._replay_log(master, upto)
         state = trust_unknown_writers(state) if is_filled_by_scan(self._parts.state) else state
-        self._cached_states[master, upto] = state
-        if len(self._cached_states) > MAX_CACHED_STATES:
-            del self._cached_states[next(iter(self._cached_states))]
+        self._cached_states.put((master, upto), state)
         return state
 
     async def _replay_log(self, master: IssueId, upto: Index) -> State:

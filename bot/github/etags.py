@@ -5,9 +5,9 @@ The cache stores bytes, not objects: they take less memory, and nobody can chang
 https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api#use-conditional-requests
 """
 
-from collections import OrderedDict
 from collections.abc import Hashable, Mapping
 
+from bot.bounded_cache import BoundedCache
 from bot.frozen import dataclass
 
 
@@ -24,26 +24,16 @@ class EtagCache:
     """
 
     def __init__(self, max_bytes: int = 4_000_000) -> None:
-        self._max_bytes = max_bytes
-        self._used_bytes = 0
-        self._responses: OrderedDict[Hashable, CachedResponse] = OrderedDict()
+        self._responses = BoundedCache[Hashable, CachedResponse](max_bytes, _estimate_entry_bytes)
 
     def get(self, key: Hashable) -> CachedResponse | None:
-        response = self._responses.get(key)
-        if response is not None:
-            self._responses.move_to_end(key)
-        return response
+        return self._responses.get_and_renew(key)
 
     def put(self, key: Hashable, answer: CachedResponse) -> None:
         """Store ``answer``, unless it alone would take more than a quarter of the cache."""
-        old = self._responses.pop(key, None)
-        self._used_bytes -= _estimate_entry_bytes(old) if old else 0
-        if _estimate_entry_bytes(answer) * 4 > self._max_bytes:
-            return
-        self._responses[key] = answer
-        self._used_bytes += _estimate_entry_bytes(answer)
-        while self._used_bytes > self._max_bytes:
-            self._used_bytes -= _estimate_entry_bytes(self._responses.popitem(last=False)[1])
+        self._responses.pop(key)
+        if _estimate_entry_bytes(answer) * 4 <= self._responses.max_size:
+            self._responses.put(key, answer)
 
 
 ENTRY_OVERHEAD_BYTES = 2_000

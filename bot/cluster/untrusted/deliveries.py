@@ -5,12 +5,13 @@ does not change when a comment is edited or deleted.
 """
 
 import asyncio
-from collections import OrderedDict, deque
+from collections import deque
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 
 import structlog
 
+from bot.bounded_cache import BoundedCache
 from bot.errors import Outage
 from bot.github.port import Call, GitHub
 from bot.github.reader import build_next_page_call
@@ -57,8 +58,8 @@ class DeliveryCache:
         """For each recent reading of the list, the time at which it ended and its newest attempt."""
         self._seen_up_to: AttemptId | None = None
         """All attempts up to this one have been seen."""
-        self._attempts: OrderedDict[DeliveryId, DeliveryAttempt] = OrderedDict()
-        self._payloads: OrderedDict[DeliveryId, asyncio.Task[bytes | Outage]] = OrderedDict()
+        self._attempts = BoundedCache[DeliveryId, DeliveryAttempt](MAX_CACHED_DELIVERIES)
+        self._payloads = BoundedCache[DeliveryId, asyncio.Task[bytes | Outage]](MAX_CACHED_PAYLOADS)
         self._refresh_requested = asyncio.Event()
         self.last_error: str | None = None
         """The reason why the last reading of the list failed, or None if it succeeded."""
@@ -81,7 +82,7 @@ class DeliveryCache:
         async def return_payload() -> bytes | Outage:
             return payload
 
-        self._cache_attempt(attempt)
+        self._attempts.put(attempt.delivery, attempt)
         self._start_loading_payload(attempt.delivery, return_payload)
 
     async def load_payload(self, attempt: DeliveryAttempt) -> bytes:
@@ -93,7 +94,7 @@ class DeliveryCache:
         self._start_loading_payload(delivery, lambda: self._fetch_payload(attempt))
         payload = await asyncio.shield(self._payloads[delivery])
         if isinstance(payload, Outage):
-            self._payloads.pop(delivery, None)
+            self._payloads.pop(delivery)
             raise payload
         return payload
 
@@ -132,21 +133,14 @@ class DeliveryCache:
         for attempt in reversed(attempts):
             if attempt.delivery not in self._attempts:
                 self._on_listed(attempt)
-            self._cache_attempt(attempt)
-
-    def _cache_attempt(self, attempt: DeliveryAttempt) -> None:
-        self._attempts[attempt.delivery] = attempt
-        if len(self._attempts) > MAX_CACHED_DELIVERIES:
-            self._attempts.popitem(last=False)
+            self._attempts.put(attempt.delivery, attempt)
 
     def _start_loading_payload(
         self, delivery: DeliveryId, read: Callable[[], Coroutine[None, None, bytes | Outage]]
     ) -> None:
         """Start a task that reads the payload, unless the cache has one for ``delivery``."""
         if delivery not in self._payloads:
-            self._payloads[delivery] = asyncio.create_task(read())
-            if len(self._payloads) > MAX_CACHED_PAYLOADS:
-                self._payloads.popitem(last=False)
+            self._payloads.put(delivery, asyncio.create_task(read()))
 
     async def _fetch_recent_attempts(self) -> list[DeliveryAttempt]:
         """Fetch the attempts, newest first, down to the page below which all have been seen. Raises Outage."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVar, cast
 
+from bot.bounded_cache import BoundedCache
 from bot.dashboard.page import BotParts, PageData
 from bot.dashboard.review.diffs import describe_files, reveal_hidden_characters
 from bot.dashboard.threads import SharedJobs, run_in_thread
@@ -49,7 +50,7 @@ class DiffFetcher:
 
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._cache: dict[Hashable, Any] = {}
+        self._cache = BoundedCache[Hashable, Any](MAX_CACHED_RESULTS)
         self._jobs = SharedJobs[Any](max_concurrent=4)
 
     async def fetch_branch(self, pull: IssueId) -> BranchChanges:
@@ -70,15 +71,13 @@ class DiffFetcher:
         """Return the cached result for ``key``, or fetch it. A fetch goes on when its visitor has left."""
 
         async def fetch_and_cache() -> Result:
-            self._cache[key] = result = await fetch()
-            if len(self._cache) > MAX_CACHED_RESULTS:
-                del self._cache[next(iter(self._cache))]
+            result = await fetch()
+            self._cache.put(key, result)
             return result
 
         if key not in self._cache:
             return cast("Result", await self._jobs.run(key, fetch_and_cache))
-        self._cache[key] = self._cache.pop(key)
-        return cast("Result", self._cache[key])
+        return cast("Result", self._cache.get_and_renew(key))
 
     async def _fetch_base_and_head(self, pull: IssueId) -> PullCommitRange:
         call = build_pull_commit_range_call(*self._locate_repository(pull.repo), pull.number)

@@ -14,6 +14,7 @@ from operator import itemgetter
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.api.staleness import StalenessChecker
+from bot.bounded_cache import BoundedCache
 from bot.features.claims.barriers import Barrier, BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
 from bot.features.claims.repairs.facts import RepairNoted
@@ -61,7 +62,7 @@ class Backlog:
     """
 
     def __init__(self, freshness: Freshness | None = None) -> None:
-        self._boards: dict[frozenset[RepoId], StatusBoard] = {}
+        self._boards = BoundedCache[frozenset[RepoId], StatusBoard](MAX_CACHED_BOARDS)
         self.waiting_calls = WaitingCalls()
         self.stale_work = StalenessChecker(freshness)
         if freshness is not None:
@@ -180,11 +181,9 @@ class Backlog:
         """Return the board for the repositories that the caller sees, taken from the cache and brought up to date."""
         state = caller.state
         now = caller.ports.now()
-        board = self._boards.pop(caller.sees, None) or StatusBoard(state, caller.sees, now)
-        if len(self._boards) >= MAX_CACHED_BOARDS:
-            del self._boards[next(iter(self._boards))]
+        board = self._boards.pop(caller.sees) or StatusBoard(state, caller.sees, now)
         board.advance_to(state, now)
-        self._boards[caller.sees] = board
+        self._boards.put(caller.sees, board)
         return board
 
     def list_released_issues(self, agent: str) -> Collection[IssueId]:
@@ -201,7 +200,7 @@ class Backlog:
             for sees, board in [*self._boards.items()]:
                 board.touched_items.update(touched_items)
                 if len(board.touched_items) > MAX_PENDING_BOARD_CHANGES:
-                    del self._boards[sees]
+                    self._boards.pop(sees)
         if not isinstance(payload, Decided):
             return
         for fact in payload.facts:

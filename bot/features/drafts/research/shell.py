@@ -7,6 +7,7 @@ from concurrent.futures import Future
 from threading import Thread
 
 from bot.backoff import compute_backoff
+from bot.bounded_cache import BoundedCache
 from bot.config.research import ResearchSettings
 from bot.orchestrator.runtime.paper_library import (
     REQUEST_INTERVAL_SECONDS,
@@ -38,7 +39,7 @@ class PaperServices:
         self._settings = settings
         self._now = now
         self._sleep = sleep
-        self._cache: dict[PaperQuery, tuple[float, tuple[Paper, ...]]] = {}
+        self._cache = BoundedCache[PaperQuery, tuple[float, tuple[Paper, ...]]](MAX_CACHED_ANSWERS)
         self._locks = {service: asyncio.Lock() for service in PaperService}
         self._next_request_at = dict.fromkeys(PaperService, 0.0)
 
@@ -49,12 +50,12 @@ class PaperServices:
         """
         async with self._locks[query.service]:
             now = self._now()
-            self._cache = {key: cached for key, cached in self._cache.items() if cached[0] > now}
+            for cached_query, (expires_at, _) in list(self._cache.items()):
+                if expires_at <= now:
+                    self._cache.pop(cached_query)
             if query not in self._cache:
                 papers = await self._fetch_with_retry(query)
-                if len(self._cache) >= MAX_CACHED_ANSWERS:
-                    del self._cache[next(iter(self._cache))]
-                self._cache[query] = (now + SECONDS_PER_DAY, papers)
+                self._cache.put(query, (now + SECONDS_PER_DAY, papers))
             return self._cache[query][1]
 
     async def _fetch_with_retry(self, query: PaperQuery) -> tuple[Paper, ...]:

@@ -3,6 +3,7 @@
 Reports contain the output of agents, so they stay in memory and never enter the log.
 """
 
+from bot.bounded_cache import BoundedCache
 from bot.frozen import dataclass
 from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId
@@ -30,7 +31,7 @@ class ReportStore:
     """Holds the latest report for each issue in memory, and drops the oldest report when it is full."""
 
     def __init__(self) -> None:
-        self._latest_by_issue: dict[IssueId, Report] = {}
+        self._latest_by_issue = BoundedCache[IssueId, Report](MAX_STORED_REPORTS)
         self.change_count = 0
         """A counter that grows whenever a report differs from the previous one for its issue."""
 
@@ -42,7 +43,5 @@ class ReportStore:
         return report.fingerprints if report else ()
 
     def put(self, report: Report) -> None:
-        self.change_count += self._latest_by_issue.pop(report.item, None) != report
-        self._latest_by_issue[report.item] = report
-        if len(self._latest_by_issue) > MAX_STORED_REPORTS:
-            del self._latest_by_issue[next(iter(self._latest_by_issue))]
+        self.change_count += self._latest_by_issue.pop(report.item) != report
+        self._latest_by_issue.put(report.item, report)
