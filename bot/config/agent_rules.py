@@ -1,16 +1,12 @@
 """Parses ``agent_rules`` in the server's ``ecosystem.yml``, which says what agents may take and finish."""
 
-from dataclasses import fields
 from typing import Any
 
 from bot.config.document import Entry
-from bot.config.file_keys import MAX_LABEL_LENGTH, ConfigFileReader, require_known_key
+from bot.config.file_keys import ConfigFileReader, require_known_key
+from bot.config.key_table import MAX_LABEL_LENGTH, MAX_RELEASES_LIMIT, RULE_KEYS
 from bot.frozen import replace
 from bot.record.policy import AgentRules
-
-RULE_KEYS = tuple(field.name for field in fields(AgentRules))
-MAX_RELEASES_LIMIT = 100
-"""The largest value that ``max_releases`` may have."""
 
 
 def parse_agent_rules(reader: ConfigFileReader) -> AgentRules:

@@ -5,10 +5,10 @@ from collections.abc import Sequence
 from bot.config import profiles
 from bot.config.document import Entry
 from bot.config.file_keys import ConfigFileReader, require_known_key
+from bot.config.key_table import AGENT_KEYS, PROFILE_KEYS, Keys
 from bot.config.values import quote_for_error
 from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent, Profile
 
-AGENT_KEYS = ("repositories", "as", "bot", *profiles.PROFILE_KEYS)
 _AGENT_EXAMPLE = "{repositories: [gerivdb/WAZAA], as: anna}"
 _PERSON_EXAMPLE = "{skills: [python, docs], capacity: 2}"
 _BOT_SUFFIX = "[bot]"
@@ -30,7 +30,7 @@ def parse_profiles(reader: ConfigFileReader, agents: Sequence[Agent]) -> tuple[P
     entries = dict(reader.table["agents"].iter_mapping(_AGENT_EXAMPLE)) if agents else {}
     for agent in agents:
         agent_fields = _parse_fields(entries[agent.name], AGENT_KEYS, _AGENT_EXAMPLE)
-        if agent_fields.keys() & profiles.PROFILE_KEYS:
+        if agent_fields.keys() & PROFILE_KEYS:
             with reader.collect_mistake():
                 profile_by_name[agent.name] = profiles.parse_profile(agent.name, agent_fields)
     with reader.collect_mistake():
@@ -46,12 +46,12 @@ def parse_profiles(reader: ConfigFileReader, agents: Sequence[Agent]) -> tuple[P
                         "write each person's login on GitHub once, such as anna"
                     )
                 profile_by_name[name] = profiles.parse_profile(
-                    name, _parse_fields(entry, profiles.PROFILE_KEYS, _PERSON_EXAMPLE)
+                    name, _parse_fields(entry, PROFILE_KEYS, _PERSON_EXAMPLE)
                 )
     return tuple(profile_by_name.values())
 
 
-def _parse_fields(entry: Entry, allowed_keys: Sequence[str], example: str) -> dict[str, Entry]:
+def _parse_fields(entry: Entry, allowed_keys: Keys, example: str) -> dict[str, Entry]:
     """Return the values of the mapping ``entry`` by key. Raises ConfigMistake for a key that is not allowed."""
     return {
         require_known_key(key, value, allowed_keys): value

@@ -5,6 +5,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from bot.config.document import ConfigMistake, Entry
+from bot.config.key_table import (
+    KEYS_BY_FILE_KIND,
+    MAX_LABEL_LENGTH,
+    RELATION_KEYS,
+    SERVER_ONLY_KEYS,
+    Keys,
+)
 from bot.config.values import MAX_QUOTED_CHARS, quote_for_error
 from bot.record.policy import Alias, FileKind, Levels, RelationWords
 from bot.text.mentions import parse_reference
@@ -16,32 +23,7 @@ from bot.text.relations import (
 )
 from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 
-SHARED_KEYS = (
-    *("repositories", "master_issues", "relation_words"),
-    *("blocked_label", "language", "checks", "propose_updates"),
-    *("hold_labels", "notify_when_free", "close_issues"),
-)
-"""The keys that every kind of configuration file may have."""
-SERVER_ONLY_KEYS = (
-    "owners",
-    "select",
-    "trust",
-    "trust_same_readers",
-    "share_code",
-    "merge",
-    "adopted",
-    "agents",
-    "people",
-    "agent_rules",
-)
-"""The keys that only the server's file may have. They grant rights, so only whoever runs ecos may set them."""
-KEYS_BY_FILE_KIND = {
-    FileKind.SERVER: (*SERVER_ONLY_KEYS, *SHARED_KEYS),
-    FileKind.OWNER: SHARED_KEYS,
-    FileKind.REPOSITORY: SHARED_KEYS,
-}
 DEFAULT_LEVEL_KEY = "default"
-MAX_LABEL_LENGTH = 50
 NO_REPOSITORY = RepoName("", "")
 """The placeholder for the repository of a file that is in none, or whose repository is not known."""
 _NON_ALIAS_CHARACTERS = re.compile(r"[^a-z0-9._-]+")
@@ -277,7 +259,7 @@ class ConfigFileReader:
         return repo
 
 
-def require_known_key(key: str, entry: Entry, known_keys: Sequence[str]) -> str:
+def require_known_key(key: str, entry: Entry, known_keys: Keys) -> str:
     """Return ``key`` if it is among ``known_keys``, and raise ConfigMistake otherwise."""
     if key in known_keys:
         return key
@@ -315,10 +297,9 @@ def _check_no_builtin_conflict(phrase: RelationWords, entry: Entry) -> None:
 
 def _parse_relation_phrase(words: str, meaning: Entry) -> RelationWords:
     entry_by_key = {"relation": meaning}
-    allowed_keys = ("relation", "inverse")
     if isinstance(meaning.value, dict):
         pairs = meaning.iter_mapping("{relation: depends-on, inverse: true}")
-        entry_by_key = {require_known_key(key, value, allowed_keys): value for key, value in pairs}
+        entry_by_key = {require_known_key(key, value, RELATION_KEYS): value for key, value in pairs}
     inverse = "inverse" in entry_by_key and entry_by_key["inverse"].parse_boolean()
     return RelationWords(
         words, entry_by_key.get("relation", meaning).parse_choice(Relation), inverse

@@ -12,6 +12,7 @@ from bot.config.agent_rules import parse_agent_rules
 from bot.config.agents import parse_agents, parse_profiles
 from bot.config.document import ConfigMistakes, Entry, read_document
 from bot.config.file_keys import ConfigFileReader, require_known_key
+from bot.config.key_table import SELECT_KEYS
 from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.record import codec
@@ -28,7 +29,6 @@ from bot.vocabulary import Language, RepoName
 _GROUPS_EXAMPLE = "[[gerivdb/Vault, gerivdb/WAZAA]]"
 _REPOSITORY_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)
 _TOPIC = re.compile(r"[a-z0-9][a-z0-9-]{0,49}")
-_SELECT_KEYS = ("names", "topics", "exclude", "forks", "archived")
 MAX_MASTERS_IN_WARNING = 5
 """The largest number of master issues that one warning names."""
 
@@ -164,11 +164,11 @@ def _parse_selection(reader: ConfigFileReader) -> RepositorySelection | None:
     entry = reader.table["select"]
     if entry.value is None:
         return None
-    entry_by_key = {key: Entry(None, entry.source, key) for key in _SELECT_KEYS}
+    entry_by_key = {key: Entry(None, entry.source, key) for key in SELECT_KEYS}
     with reader.collect_mistake():
         for key, value in entry.iter_mapping('{names: ["api-*"], topics: [backend]}'):
             with reader.collect_mistake():
-                entry_by_key[require_known_key(key, value, _SELECT_KEYS)] = value
+                entry_by_key[require_known_key(key, value, SELECT_KEYS)] = value
 
     def parse_flag(key: str) -> bool:
         with reader.collect_mistake():

@@ -4,14 +4,12 @@ import re
 from collections.abc import Iterable, Mapping
 
 from bot.config.document import Entry
-from bot.config.file_keys import MAX_LABEL_LENGTH
+from bot.config.key_table import MAX_LABEL_LENGTH, MAX_SKILLS
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.record.policy import MAX_CAPACITY, MAX_SKILL_LEVEL, Profile
 from bot.text.skills import normalize_skill_name
 
-PROFILE_KEYS = ("skills", "capacity")
-MAX_SKILLS = 50
 _SKILLS_EXAMPLE = "[python, docs] or {python: 5, docs: 2}"
 
 

@@ -1,5 +1,7 @@
 """Tests that the JSON schemas for editors, and the examples in the documentation, agree with the parser."""
 
+import json
+import os
 import re
 from typing import Any
 
@@ -8,11 +10,10 @@ import pytest
 import yaml
 
 from bot.config.document import Entry, parse_document
-from bot.config.file_keys import KEYS_BY_FILE_KIND
+from bot.config.key_table import build_json_schema
 from bot.config.policy import parse_policy
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
-from bot.vocabulary import CheckLevel, Language, Relation
 from tests.config.harness import DOCS, load_json_schema
 
 NAMES = {
@@ -31,13 +32,12 @@ def assert_parser_accepts(text: str, kind: FileKind) -> None:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_json_schema_lists_every_config_key_and_enum_value(name: str) -> None:
-    told = load_json_schema(name)
+def test_committed_json_schema_is_the_one_that_the_key_table_gives(name: str) -> None:
+    generated = json.dumps(build_json_schema(NAMES[name]), indent=2) + "\n"
+    if os.environ.get("REWRITE"):
+        (DOCS / name).write_text(generated, "utf-8", newline="\n")
 
-    assert set(told["properties"]) == set(KEYS_BY_FILE_KIND[NAMES[name]])
-    assert told["$defs"]["level"]["enum"] == [*CheckLevel]
-    assert told["$defs"]["relation"]["enum"] == [*Relation]
-    assert told["properties"]["language"]["enum"] == [*Language, None]
+    assert (DOCS / name).read_text("utf-8") == generated, "run this test with REWRITE=1"
 
 
 @pytest.mark.parametrize("name", NAMES)

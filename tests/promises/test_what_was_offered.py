@@ -24,9 +24,7 @@ from bot.cli import main
 from bot.cli.main import ecos
 from bot.cluster.mesh.mesh import PROTOCOL_VERSION
 from bot.commands.catalogue import list_command_specs
-from bot.config import agent_rules, agents, profiles
-from bot.config.file_keys import KEYS_BY_FILE_KIND
-from bot.config.policy import _SELECT_KEYS
+from bot.config.key_table import AGENT_KEYS, KEYS_BY_FILE_KIND, PROFILE_KEYS, RULE_KEYS, SELECT_KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.actions import FORM_HANDLERS
 from bot.dashboard.web import list_all_pages
@@ -126,10 +124,10 @@ def policy(line: str) -> bool:
     """``agents  repositories as``: a key, and those of its rows."""
     key, *fields = line.split()
     known = {
-        "agents": agents.AGENT_KEYS,
-        "people": profiles.PROFILE_KEYS,
-        "select": _SELECT_KEYS,
-        "agent_rules": agent_rules.RULE_KEYS,
+        "agents": AGENT_KEYS,
+        "people": PROFILE_KEYS,
+        "select": SELECT_KEYS,
+        "agent_rules": RULE_KEYS,
     }.get(key, ())
     return key in KEYS_BY_FILE_KIND[FileKind.SERVER] and {*fields} <= {*known}
 
