@@ -117,9 +117,7 @@ def test_every_module_with_dynamic_imports_is_in_the_allowlist() -> None:
     importers = {
         get_project_relative_path(file).removesuffix(".py").replace("/", ".")
         for file in CODE
-        if re.search(
-            r"\b(?:import_module|__import__|resolve_name|runpy)\b", file.read_text("utf-8")
-        )
+        if re.search(r"\b(?:import_module|__import__|pkgutil|runpy)\b", file.read_text("utf-8"))
     }
 
     assert importers == IMPORTS_BY_NAME.keys()

@@ -197,7 +197,11 @@ def test_rpc_params_and_results_match_golden_file() -> None:
     for name, method in OPERATIONS.items():
         lines += describe_type(f"{name} params", method.params, defaults=True)
         lines += describe_type(f"{name} result", method.result)
-        lines += [f"{name} is {flag}" for flag in ("repeatable", "local") if getattr(method, flag)]
+        lines += [
+            f"{name} is {flag}"
+            for flag, is_set in (("repeatable", method.is_repeatable), ("local", method.local))
+            if is_set
+        ]
 
     compare(rpc=lines)
 
