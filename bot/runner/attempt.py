@@ -13,7 +13,7 @@ from typing import Any
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
-from bot.features.claims.tools.arguments import Context
+from bot.features.claims.tools.arguments import Context, ContextReport
 from bot.features.runs import arguments as runs
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents import launch, supervise
@@ -33,7 +33,6 @@ from bot.runner.git.push_errors import (
 from bot.runner.git.workspace import Workspace
 from bot.runner.judge import WorkJudge
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.prompt import ContextEntry
 from bot.runner.question import post_question
 from bot.runner.result import AttemptResult
 from bot.runner.siblings import SiblingsUnavailable
@@ -237,7 +236,7 @@ class Attempt:
     def _update_saved_state(self, **fields: Any) -> None:
         self._files.save_attempt(replace(self._files.read_saved_attempt(), **fields))
 
-    async def _fetch_issue_context(self) -> ContextEntry:
+    async def _fetch_issue_context(self) -> ContextReport:
         """Fetch the issue's context for the prompt from the bot, using the agent's own token.
 
         That token sees only what the issue's readers may see, and it expires with the claim.
@@ -253,7 +252,7 @@ class Attempt:
         return self._parts.build_launch_job(self.job, workspace)
 
     async def _run_agent_and_judge(
-        self, workspace: Workspace, context: ContextEntry, conflicts: Sequence[str]
+        self, workspace: Workspace, context: ContextReport, conflicts: Sequence[str]
     ) -> AttemptResult:
         """Run the agent, then check, test and push its changes."""
         # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
@@ -296,7 +295,7 @@ class Attempt:
         return result
 
     async def _run_agent(
-        self, workspace: Workspace, context: ContextEntry, conflicts: Sequence[str]
+        self, workspace: Workspace, context: ContextReport, conflicts: Sequence[str]
     ) -> supervise.ProgramEnding:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.

@@ -9,6 +9,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from bot.errors import Outage
+from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import (
     MAX_SUMMARY_CHARS,
     MAX_TEST_COMMAND_CHARS,
@@ -30,7 +31,6 @@ from bot.runner.description import (
 )
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.prompt import ContextEntry
 from bot.runner.pulls import PullRequest
 from bot.system.terminal import shell_join
 from bot.text.hidden_text import strip_invisible_characters
@@ -66,7 +66,7 @@ async def open_or_update_pull(
     parts: RunnerParts,
     job: Job,
     workspace: Workspace,
-    context: ContextEntry,
+    context: ContextReport,
     evidence: WorkEvidence,
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.

@@ -4,6 +4,7 @@ import time
 from contextlib import AsyncExitStack
 
 from bot.errors import Outage
+from bot.features.claims.tools.arguments import ContextReport
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
@@ -20,7 +21,6 @@ from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.prompt import ContextEntry
 from bot.runner.result import AttemptResult
 from bot.runner.siblings import SiblingFetcher
 
@@ -67,7 +67,7 @@ class WorkJudge:
     async def judge_work(
         self,
         workspace: Workspace,
-        context: ContextEntry,
+        context: ContextReport,
         collected: CheckedChanges | None = None,
         *,
         passed_before: bool = False,
@@ -108,7 +108,7 @@ class WorkJudge:
     async def _judge_changes(
         self,
         workspace: Workspace,
-        context: ContextEntry,
+        context: ContextReport,
         changes: CheckedChanges,
         *,
         passed_before: bool,
@@ -189,7 +189,7 @@ class WorkJudge:
         self,
         workspace: Workspace,
         changes: CheckedChanges,
-        context: ContextEntry,
+        context: ContextReport,
         evidence: WorkEvidence,
     ) -> AttemptResult | None:
         """Push the changes, and open or update the pull request.

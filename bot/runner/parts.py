@@ -5,6 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Literal
 
+from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import Job
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import launch
@@ -16,7 +17,7 @@ from bot.runner.git.check import PublishRules
 from bot.runner.git.program import check_git_version
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import Workspaces
-from bot.runner.prompt import AttemptSituation, ContextEntry, render_prompt
+from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
 from bot.system.terminal import shell_join
@@ -108,7 +109,7 @@ class RunnerParts:
     def build_prompt(
         self,
         job: Job,
-        context: ContextEntry,
+        context: ContextReport,
         conflicts: Sequence[str] = (),
         siblings: Sequence[str] = (),
     ) -> str:

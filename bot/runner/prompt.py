@@ -1,15 +1,16 @@
 """Renders the prompt of an attempt from its task and the issue's context. Each line that others wrote is quoted."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import TypeVar
 
-from bot.features.claims.repairs.rows import format_comment_location
+from bot.features.claims.repairs.rows import FailedCheck, ReviewRow, format_comment_location
+from bot.features.claims.tools.arguments import ContextEntry, ContextReport, PullEntry
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.system.terminal import substitute_program_name
 
-ContextEntry = Mapping[str, Any]
-"""The JSON of an issue's context as the bot returns it, or of one entry in it, such as a review."""
+Entry = TypeVar("Entry")
+
 QUESTION_PREFIX = "QUESTION:"
 """An agent that cannot run ``ecos ask`` begins its summary with this prefix to ask a question."""
 
@@ -71,21 +72,6 @@ A merge left conflicts in these files. Some may have no conflict markers.
 - If one side deleted a file, delete it. Move the other side's changes elsewhere if they are still needed.
 - Edit any other file so that it keeps both changes and has no markers. If it is right as it is, run `git add` on it.
 """
-_HEADINGS_BY_CONTEXT_KEY = {
-    "failed_checks": "Failed checks",
-    "reviews": "Reviews",
-    "rejections": "Why earlier pull requests were closed without a merge, the newest first",
-    "questions": "Questions and answers",
-    "comments": "Comments, the newest first",
-    "notes": "Notes of earlier workers, the newest first",
-    "joined_issues": "The other issues of this pull request. The repair may concern any of them",
-    "blockers": "What it depends on",
-    "plan": "The plan that it belongs to (not your task)",
-    "plan_comments": "Maintainers' comments on that plan, the newest first. Keep to what they decide",
-    "pull_requests": "Pull requests",
-    "session_notes": "Notes of sessions",
-}
-_ENTRY_HEADING_KEYS = ("item", "on", "kind", "state", "by", "origin", "verdict", "at")
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +96,8 @@ class AttemptSituation:
     has_changed_dependency: bool = False
 
 
-def render_prompt(situation: AttemptSituation, context: ContextEntry) -> str:
+def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
+    """Return the prompt. Any field of ``context`` may be missing, since the bot may be older than the runner."""
     tests = f"Your work counts only if `{situation.tests}` passes."
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
@@ -133,9 +120,9 @@ def render_prompt(situation: AttemptSituation, context: ContextEntry) -> str:
     )
 
 
-def _render_issue_section(context: ContextEntry) -> Iterator[str]:
+def _render_issue_section(context: ContextReport) -> Iterator[str]:
     yield "## The issue\n"
-    yield from _render_entry_texts(context)
+    yield from _quote_texts(context.get("title"), context.get("text"), is_cut=context.get("cut"))
 
 
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
@@ -156,49 +143,112 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield _format_block_quote(situation.output)
 
 
-def _render_context_sections(context: ContextEntry) -> Iterator[str]:
-    for name, heading in _HEADINGS_BY_CONTEXT_KEY.items():
-        if entries := context.get(name):
-            yield f"## {heading}\n"
-            yield from (line for entry in entries for line in _render_entry(entry))
+def _render_context_sections(context: ContextReport) -> Iterator[str]:
+    yield from _render_section("Failed checks", context.get("failed_checks"), _render_failed_check)
+    yield from _render_section("Reviews", context.get("reviews"), _render_review)
+    yield from _render_section(
+        "Why earlier pull requests were closed without a merge, the newest first",
+        context.get("rejections"),
+        _render_review,
+    )
+    yield from _render_section("Questions and answers", context.get("questions"), _render_entry)
+    yield from _render_section("Comments, the newest first", context.get("comments"), _render_entry)
+    yield from _render_section(
+        "Notes of earlier workers, the newest first", context.get("notes"), _render_entry
+    )
+    yield from _render_section(
+        "The other issues of this pull request. The repair may concern any of them",
+        context.get("joined_issues"),
+        _render_entry,
+    )
+    yield from _render_section("What it depends on", context.get("blockers"), _render_entry)
+    yield from _render_section(
+        "The plan that it belongs to (not your task)", context.get("plan"), _render_entry
+    )
+    yield from _render_section(
+        "Maintainers' comments on that plan, the newest first. Keep to what they decide",
+        context.get("plan_comments"),
+        _render_entry,
+    )
+    yield from _render_section("Pull requests", context.get("pull_requests"), _render_pull)
+    yield from _render_section("Notes of sessions", context.get("session_notes"), _render_entry)
     if context.get("left_out"):
         yield f"Some entries were left out. `ecos context '{context['item']}' --size 100000` may show more.\n"
 
 
-def _render_entry(entry: ContextEntry) -> Iterator[str]:
-    heading_parts = [str(entry[key]) for key in _ENTRY_HEADING_KEYS if entry.get(key)]
-    if pull := entry.get("pull_request"):
-        heading_parts.append(f"finished by {pull}" if "item" in entry else f"on {pull}")
-    if reasons := entry.get("needs_repair"):
-        heading_parts.append(f"needs repair: {', '.join(reasons)}")
-    yield f"### {', '.join(heading_parts)}\n"
-    yield from _render_entry_texts(entry)
+def _render_section(
+    heading: str, entries: Sequence[Entry] | None, render_entry: Callable[[Entry], Iterator[str]]
+) -> Iterator[str]:
+    """Yield a section with ``entries``, or nothing if there are none."""
+    if entries:
+        yield f"## {heading}\n"
+        for entry in entries:
+            yield from render_entry(entry)
+
+
+def _render_failed_check(check: FailedCheck) -> Iterator[str]:
+    pull = check.get("pull_request")
+    yield _format_entry_heading(check.get("origin"), pull and f"on {pull}")
+    step = check.get("step")
+    lines = (
+        check.get("name"),
+        step and f"Failed step: {step}",
+        check.get("url"),
+        check.get("details_url"),
+    )
+    description = "\n".join(filter(None, lines))
+    yield from _quote_texts(description, check.get("text"), is_cut=check.get("cut"))
+
+
+def _render_review(review: ReviewRow) -> Iterator[str]:
+    pull = review.get("pull_request")
+    yield _format_entry_heading(
+        review.get("by"),
+        review.get("origin"),
+        review.get("verdict"),
+        review.get("at"),
+        pull and f"on {pull}",
+    )
+    location = format_comment_location(review) if review.get("path") else None
+    yield from _quote_texts(
+        location, review.get("hunk"), review.get("text"), is_cut=review.get("cut")
+    )
+
+
+def _render_pull(pull: PullEntry) -> Iterator[str]:
+    reasons = ", ".join(pull.get("needs_repair") or ())
+    yield from _render_entry(pull, reasons and f"needs repair: {reasons}")
+
+
+def _render_entry(entry: ContextEntry, remark: str = "") -> Iterator[str]:
+    """Yield an item, a comment, a question or a note. ``remark`` ends its heading."""
+    pull = entry.get("pull_request")
+    yield _format_entry_heading(
+        entry.get("item"),
+        entry.get("on"),  # of a comment on a plan
+        entry.get("kind"),  # of a question or a session's note
+        entry.get("state"),
+        entry.get("by"),
+        entry.get("origin"),
+        entry.get("at"),
+        pull and f"finished by {pull}",
+        remark,
+    )
+    yield from _quote_texts(entry.get("title"), entry.get("text"), is_cut=entry.get("cut"))
     if note := entry.get("last_note"):
         yield "Its last note:\n"
-        yield from _render_entry_texts(note)
+        yield from _quote_texts(note.get("text"), is_cut=note.get("cut"))
 
 
-def _render_entry_texts(entry: ContextEntry) -> Iterator[str]:
-    place = format_comment_location(entry) if entry.get("path") else None
-    texts = (
-        entry.get("title"),
-        _describe_check(entry),
-        place,
-        entry.get("hunk"),
-        entry.get("text"),
-    )
+def _format_entry_heading(*parts: object) -> str:
+    """Return a heading that lists those of ``parts`` that are not empty."""
+    return f"### {', '.join(str(part) for part in parts if part)}\n"
+
+
+def _quote_texts(*texts: str | None, is_cut: bool | None) -> Iterator[str]:
+    """Yield one quotation that has each of ``texts`` as a paragraph, or nothing if all are empty."""
     if text := "\n\n".join(filter(None, texts)):
-        yield _format_block_quote(text + (" … (cut)" if entry.get("cut") else ""))
-
-
-def _describe_check(entry: ContextEntry) -> str | None:
-    """Return the name of a failed check, with its failed step and its addresses."""
-    if "name" not in entry:
-        return None
-    step = entry.get("step") and f"Failed step: {entry['step']}"
-    return "\n".join(
-        filter(None, (entry["name"], step, entry.get("url"), entry.get("details_url")))
-    )
+        yield _format_block_quote(text + (" … (cut)" if is_cut else ""))
 
 
 def _format_block_quote(text: str) -> str:

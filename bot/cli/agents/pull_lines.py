@@ -1,10 +1,10 @@
 """Formats for the terminal what the tools ``context`` and ``inbox`` report about pull requests."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, cast
 
 from bot.cli.output.formatting import collapse_whitespace
-from bot.features.claims.repairs.rows import format_comment_location
+from bot.features.claims.repairs.rows import ReviewRow, format_comment_location
 
 
 def describe_pull_fields(entry: Mapping[str, Any]) -> Iterator[str]:
@@ -29,4 +29,4 @@ def describe_pull_fields(entry: Mapping[str, Any]) -> Iterator[str]:
     if "verdict" in entry:
         yield entry["verdict"].replace("_", " ")
     if "path" in entry:
-        yield collapse_whitespace(format_comment_location(entry))
+        yield collapse_whitespace(format_comment_location(cast("ReviewRow", entry)))

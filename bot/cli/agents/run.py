@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from textwrap import indent
-from typing import Any
+from typing import Any, cast
 
 import click
 
@@ -28,6 +28,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
+from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
@@ -37,7 +38,6 @@ from bot.runner.git.workspaces import Workspaces
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.profile_changes import watch_profile
-from bot.runner.prompt import ContextEntry
 from bot.runner.pulls import PullRequestClient
 from bot.runner.siblings import SiblingFetcher
 from bot.runner.slots import AgentRunner
@@ -313,7 +313,7 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()
         jobs = [
-            await _describe_planned_job(parts, job, context)
+            await _describe_planned_job(parts, job, cast("ContextReport", context))
             for job, context in zip(preview.jobs, preview.contexts, strict=True)
         ]
         lines = [line for job in jobs for line in _render_planned_job(job)]
@@ -323,7 +323,7 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
 
 
 async def _describe_planned_job(
-    parts: RunnerParts, job: runs.Job, context: ContextEntry
+    parts: RunnerParts, job: runs.Job, context: ContextReport
 ) -> dict[str, Any]:
     """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
     workspace = await parts.get_workspace(job)

@@ -255,7 +255,9 @@ class Preview(Struct, frozen=True):
     message: str = ""
     """The reason why there are no more jobs."""
     contexts: tuple[JsonObject, ...] = ()
-    """The context of each job, as its agent would get it."""
+    """The ``ContextReport`` of each job, as its agent would get it. It is not validated, since bots of other
+    versions send other fields.
+    """
 
 
 class Beat(Arguments, frozen=True, omit_defaults=True):

@@ -1,7 +1,6 @@
 """Defines the entries about pull requests in the answers of the tools ``context`` and ``inbox``."""
 
-from collections.abc import Mapping
-from typing import Any, NotRequired, TypedDict
+from typing import NotRequired, TypedDict
 
 
 class PullDetails(TypedDict, total=False):
@@ -66,11 +65,11 @@ class ReviewRow(TypedDict):
     cut: NotRequired[bool]
 
 
-def format_comment_location(review: Mapping[str, Any]) -> str:
+def format_comment_location(review: ReviewRow) -> str:
     """Return the location of a comment on lines, such as ``a.py:40-44`` or ``a.py:7 (outdated)``."""
     last = review.get("line") or review.get("original_line")
     first = review.get("start_line") or review.get("original_start_line")
-    location = str(review["path"])
+    location = review["path"]
     if last:
         location += f":{first}-{last}" if first else f":{last}"
     if review.get("on_base"):

@@ -7,6 +7,7 @@ from itertools import islice
 from typing import cast
 
 from bot.api.arguments import JsonObject
+from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
 from bot.api.comments import ListedComment, fetch_thread
 from bot.api.result_truncation import truncate_result
@@ -18,7 +19,7 @@ from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
-from bot.vocabulary import IssueId, ItemKind
+from bot.vocabulary import Instant, IssueId, ItemKind
 from bot.work.graph import find_reachable
 
 MAX_ITEMS_PER_LIST = 20
@@ -58,32 +59,38 @@ class _ContextCollector:
 
     caller: Caller
     with_untrusted: bool
-    untrusted: list[JsonObject] = field(default_factory=list)
+    untrusted: list[tools.ContextEntry] = field(default_factory=list)
     """The entries for texts by people without triage rights."""
     left_out: dict[str, int | str] = field(default_factory=dict)
     """For each list, how many entries were left out, or why entries are missing."""
 
-    async def describe_item(self, item: IssueId, *, with_text: bool = False) -> JsonObject:
+    async def describe_item(self, item: IssueId, *, with_text: bool = False) -> tools.ContextEntry:
         caller = self.caller
         snapshot = self.caller.state.items.get(item)
         if snapshot is None:
             return {"item": str(caller.format_item_name(item))}
         title, body = await caller.attribute_title_and_body(item)
-        entry: JsonObject = {**await caller.describe_item(item, title), "by": snapshot.author.login}
+        # The row has only fields that an entry has too.
+        entry = cast("tools.ContextEntry", await caller.describe_item(item, title))
+        entry["by"] = snapshot.author.login
+        entry["state"] = snapshot.state.value
+        if with_text:
+            entry["text"] = body.get_readable_text()
         if not title.readable:
-            untrusted_texts = {"title": title.strip_hidden_content()} | (
-                {"text": body.strip_hidden_content()} if with_text else {}
-            )
-            self.untrusted.append(
-                {key: entry[key] for key in ("item", "by", "origin")} | untrusted_texts
-            )
-        return (
-            entry
-            | {"state": snapshot.state.value}
-            | ({"text": body.get_readable_text()} if with_text else {})
-        )
+            untrusted_entry: tools.ContextEntry = {
+                "item": entry["item"],
+                "by": entry["by"],
+                "origin": entry["origin"],
+                "title": title.strip_hidden_content(),
+            }
+            if with_text:
+                untrusted_entry["text"] = body.strip_hidden_content()
+            self.untrusted.append(untrusted_entry)
+        return entry
 
-    async def describe_items(self, list_name: str, items: Iterable[IssueId]) -> list[JsonObject]:
+    async def describe_items(
+        self, list_name: str, items: Iterable[IssueId]
+    ) -> list[tools.ContextEntry]:
         """Return the entries of the first items for the list ``list_name``, and count the rest as left out.
 
         The entry of a finished blocker also says how it was finished.
@@ -96,25 +103,25 @@ class _ContextCollector:
                 entry.update(await describe_finished_item(self.caller, item))
         return entries
 
-    async def list_comments(self, item: IssueId) -> list[JsonObject]:
+    async def list_comments(self, item: IssueId) -> list[tools.ContextEntry]:
         """Return the trusted comments on ``item``, the newest first, and add the others to ``untrusted``.
 
         The comments of ecos, and those that contain only commands, are left out.
         """
-        readable = list[JsonObject]()
+        readable = list[tools.ContextEntry]()
         comments = await self._fetch_comments(item, "comments")
         passages = await asyncio.gather(
             *(comment.read_passage(self.caller) for comment in comments)
         )
         for comment, passage in zip(comments, passages, strict=True):
             row = passage.to_row(untrusted=self.with_untrusted)
-            entry = {**row, "at": format_timestamp(comment.at)}
+            entry = _build_text_entry(row, comment.at)
             if row["text"] is None or row["text"].strip():
                 destination = readable if passage.readable else self.untrusted
                 destination.append(entry)
         return readable
 
-    async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[JsonObject]:
+    async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[tools.PlanComment]:
         """List what people with rights wrote in the threads of ``plans``, the newest of each first."""
         comments: list[ListedComment] = []
         for plan in plans:
@@ -134,13 +141,13 @@ class _ContextCollector:
             if text
         ]
 
-    async def list_notes(self, item: IssueId) -> list[JsonObject]:
+    async def list_notes(self, item: IssueId) -> list[tools.ContextEntry]:
         caller = self.caller
-        entries = list[JsonObject]()
+        entries = list[tools.ContextEntry]()
         for note in reversed(NOTES.of(caller.state).get(item, ())):
             if (note_text := caller.get_stored_text(note.text)) is not None:
                 passage = await caller.attribute_text(note_text, note.by, item.repo)
-                entries.append({**passage.to_row(), "at": format_timestamp(note.at)})
+                entries.append(_build_text_entry(passage.to_row(), note.at))
         return entries
 
     async def _fetch_comments(self, item: IssueId, list_name: str) -> tuple[ListedComment, ...]:
@@ -148,6 +155,16 @@ class _ContextCollector:
         if thread.missing:
             self.left_out[list_name] = thread.missing
         return thread.comments
+
+
+def _build_text_entry(row: AttributedTextRow, at: Instant) -> tools.ContextEntry:
+    """Return the entry of a comment or a note that was written at the time ``at``."""
+    return {
+        "by": row["by"],
+        "origin": row["origin"],
+        "text": row["text"],
+        "at": format_timestamp(at),
+    }
 
 
 async def build_context_report(
@@ -191,40 +208,35 @@ async def build_context_report(
     plans = [*filter(work.masters.__contains__, ancestors)]
     parents = sorted(work.find_parents(item))
     nearest_plans = [*dict.fromkeys(parents + plans)][:MAX_PLANS]
-    result: JsonObject = {
-        "ok": True,
-        **await collector.describe_item(item, with_text=True),
-        **caller.describe_status(item),
-    }
+    issue = await collector.describe_item(item, with_text=True)
+    result = cast("tools.ContextReport", {"ok": True, **issue, **caller.describe_status(item)})
     if joined_pull := find_joined_pull(item, state):
-        other_issues = [issue for issue in list_pull_members(joined_pull, state) if issue != item]
+        other_issues = [other for other in list_pull_members(joined_pull, state) if other != item]
         result["joined_issues"] = [
-            await collector.describe_item(issue, with_text=True) for issue in other_issues
+            await collector.describe_item(other, with_text=True) for other in other_issues
         ]
-    result |= {
-        "questions": await list_questions_and_answers(caller, item),
-        "plan": [await collector.describe_item(plan, with_text=True) for plan in nearest_plans],
-        "plan_comments": await collector.list_plan_comments(nearest_plans),
-        "blockers": await collector.describe_items(
-            "blockers", (*work.list_awaited_items(item), *dependencies)
-        ),
-        "pull_requests": await collector.describe_items("pull_requests", pulls),
-        "decisions": await collector.list_comments(item),
-        "notes": await collector.list_notes(item),
-        **await read_sessions(
-            caller,
-            [*dict.fromkeys((item, *parents, *plans, *ancestors))],
-            params.size,
-            collector.left_out,
-        ),
-        "untrusted": collector.untrusted if with_untrusted else [],
-    }
+    result["questions"] = await list_questions_and_answers(caller, item)
+    result["plan"] = [await collector.describe_item(plan, with_text=True) for plan in nearest_plans]
+    result["plan_comments"] = await collector.list_plan_comments(nearest_plans)
+    blockers = (*work.list_awaited_items(item), *dependencies)
+    result["blockers"] = await collector.describe_items("blockers", blockers)
+    pull_entries = await collector.describe_items("pull_requests", pulls)
+    result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
+    result["decisions"] = await collector.list_comments(item)
+    result["notes"] = await collector.list_notes(item)
+    session_items = [*dict.fromkeys((item, *parents, *plans, *ancestors))]
+    sessions = await read_sessions(caller, session_items, params.size, collector.left_out)
+    result["sessions"] = sessions["sessions"]
+    result["session_notes"] = sessions["session_notes"]
+    result["untrusted"] = collector.untrusted if with_untrusted else []
     collector.left_out |= await add_pull_report_to_context(result, caller, item, params.size)
     collector.left_out["untrusted"] = 0 if with_untrusted else len(collector.untrusted)
     result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
     lists = tuple(name for name in SHORTENABLE_LISTS if name in result)
-    result = truncate_result(result, params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
+    truncate_result(
+        cast("JsonObject", result), params.size - COMMENT_COUNT_CHARS, lists, ("text", "title")
+    )
     if count := result["left_out"].get("decisions"):
         result["left_out"].setdefault("comments", count)
-    return cast("tools.ContextReport", result)
+    return result

@@ -3,6 +3,7 @@
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.features.claims.facts import NOTES
+from bot.features.claims.tools.arguments import ContextEntry
 from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.vocabulary import IssueId
@@ -15,10 +16,10 @@ The blocker's own context has the rest of the note.
 """
 
 
-async def describe_finished_item(caller: Caller, item: IssueId) -> JsonObject:
+async def describe_finished_item(caller: Caller, item: IssueId) -> ContextEntry:
     """Return the last note of a finished item and the pull request that closed it. An open item gives no fields."""
     state = caller.state
-    fields = JsonObject()
+    fields: ContextEntry = {}
     if get_end_reason(item, state) is None:
         return fields
     pull = find_closing_pull(item, state)
@@ -30,5 +31,6 @@ async def describe_finished_item(caller: Caller, item: IssueId) -> JsonObject:
             row: JsonObject = {**passage.to_row(), "at": format_timestamp(note.at)}
             if len(row["text"] or "") > MAX_NOTE_CHARS:
                 row |= {"text": row["text"][:MAX_NOTE_CHARS], "cut": True}
-            return fields | {"last_note": row}
+            fields["last_note"] = row
+            break
     return fields

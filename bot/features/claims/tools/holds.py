@@ -4,7 +4,7 @@ import re
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
-from bot.api.arguments import JsonObject, Outcome, build_success, validate_text
+from bot.api.arguments import Outcome, build_success, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.link_limits import check_agent_may_link
@@ -15,6 +15,7 @@ from bot.features.claims.holds.texts import TEXTS
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.arguments import QuestionEntry
 from bot.features.claims.tools.calls import resolve_claim_token
 from bot.features.claims.tools.disclosure import reject_hidden_repository_names
 from bot.messaging.events.formats import format_timestamp
@@ -232,19 +233,25 @@ async def _filter_people_with_triage_rights(
     return tuple(people)
 
 
-async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[JsonObject]:
+async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[QuestionEntry]:
     """Return what agents asked about ``item`` and what people answered, in one list.
 
     The newest question comes first, and each question is followed by its answer.
     """
-    rows: list[JsonObject] = []
+    rows: list[QuestionEntry] = []
     for question in reversed(QUESTIONS.of(caller.state).get(item, ())):
         question_passage = await caller.attribute_text(
             caller.get_stored_text(question.text), question.by, item.repo
         )
         kind = "not-planned" if question.not_planned else "question"
         rows.append(
-            {"kind": kind, **question_passage.to_row(), "at": format_timestamp(question.at)}
+            {
+                "kind": kind,
+                "by": question_passage.by,
+                "origin": question_passage.origin,
+                "text": question_passage.get_readable_text(),
+                "at": format_timestamp(question.at),
+            }
         )
         if answer := question.answer:
             person = Holder(login=answer.login)
@@ -255,8 +262,9 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Json
             rows.append(
                 {
                     "kind": kind,
-                    **answer_passage.to_row(),
                     "by": answer.login,
+                    "origin": answer_passage.origin,
+                    "text": answer_passage.get_readable_text(),
                     "at": format_timestamp(answer.at),
                 }
             )

@@ -6,6 +6,7 @@ The texts come from GitHub, not from the log.
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from typing import TypedDict
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
@@ -16,7 +17,8 @@ from bot.features.claims.repairs.evidence import (
     describe_failed_checks,
     shorten_hunks,
 )
-from bot.features.claims.repairs.rows import PullDetails, ReviewRow
+from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
+from bot.features.claims.tools.arguments import ContextReport, PullEntry
 from bot.features.claims.tools.repair_instructions import list_repair_instructions
 from bot.github.changes import Review
 from bot.github.evidence.failures import CiFailure, fetch_failures
@@ -44,6 +46,13 @@ MAX_INBOX_REPORT_CHARS = 6_000
 SHORTENABLE_LISTS = ("failed_checks", "reviews")
 
 
+class FeedbackLists(TypedDict):
+    """The lists of failed checks and reviews in the results of the tools ``context`` and ``inbox``."""
+
+    failed_checks: list[FailedCheck]
+    reviews: list[ReviewRow]
+
+
 @dataclass(slots=True)
 class Report:
     """The details, failed checks and reviews that were collected about some pull requests."""
@@ -65,7 +74,7 @@ class Report:
             elif count_or_reason:
                 self.left_out[list_name] = count_or_reason
 
-    def build_lists(self, size: int) -> JsonObject:
+    def build_lists(self, size: int) -> FeedbackLists:
         """Return the lists of failed checks and reviews for an answer of ``size`` characters.
 
         Long logs and diff hunks are shortened, so that they do not push other entries out.
@@ -319,7 +328,7 @@ async def build_inbox_pull_fields(caller: Caller, feedback_cache: FeedbackCache)
 
 
 async def add_pull_report_to_context(
-    result: JsonObject, caller: Caller, item: IssueId, size: int
+    result: ContextReport, caller: Caller, item: IssueId, size: int
 ) -> dict[str, int | str]:
     """Add to a ``context`` result the report on ``item``, or on the pull requests that close it.
 
@@ -330,9 +339,11 @@ async def add_pull_report_to_context(
     result["rejections"] = await _list_rejected_pull_reviews(pull_report, caller, items)
     shorten_hunks(result["rejections"], size)
     entries = {entry["item"]: entry for entry in result["pull_requests"]}
-    detailed_entries = [entries.pop(details["item"], {}) | details for details in pull_report.pulls]
-    result |= {
-        "pull_requests": [*detailed_entries, *entries.values()],
-        **pull_report.build_lists(size),
-    }
+    detailed_entries: list[PullEntry] = [
+        {**entries.pop(details["item"], {}), **details} for details in pull_report.pulls
+    ]
+    result["pull_requests"] = [*detailed_entries, *entries.values()]
+    feedback = pull_report.build_lists(size)
+    result["failed_checks"] = feedback["failed_checks"]
+    result["reviews"] = feedback["reviews"]
     return pull_report.left_out
