@@ -451,7 +451,9 @@ def test_proposed_issue_round_trips_through_the_proposal_comment(language: Langu
     issue = comment.WrittenIssue(
         "N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body
     )
-    text = f"{comment.render_checklist_row(issue, ticked=True)}\n\n{comment.render_issue_block(issue, ['For: x'], language)}"
+    row = comment.render_checklist_row(issue, ticked=True)
+    block = comment.render_issue_block(issue, ["For: x"], language)
+    text = f"{row}\n\n{block}"
 
     assert comment.parse_proposal(text.replace("\n", "\r\n")) == comment.Read(
         (issue,), frozenset(), ()
