@@ -87,8 +87,11 @@ async def upload_log(history: History, address: EtcdAddress) -> None:
 
 def _split_log_into_batches(history: History, batch_id: str) -> Iterator[Batch]:
     batch, head_index = Batch(batch_id), history.get_head().index
-    for after in range(0, head_index, ENTRIES_PER_PAGE):
-        for slot in history.slots(Index(after), min(ENTRIES_PER_PAGE, head_index - after)):
+    after = Index(0)
+    while after < head_index:
+        page = history.slots(after, min(ENTRIES_PER_PAGE, head_index - after))
+        after = page[-1].index  # A page of large entries is shorter than was asked for.
+        for slot in page:
             slot_batch = Batch.from_entries([slot], slot.stamped_at)
             while not batch.try_merge(slot_batch, UPLOAD_BATCH_BYTES):
                 yield batch
