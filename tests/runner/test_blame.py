@@ -12,6 +12,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
+from bot.runner.blame import agent as blame
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.git.base_copy import BaseCommit
 from bot.vocabulary import RepoName
@@ -89,6 +90,19 @@ async def test_output_says_where_the_work_is_kept_after_an_outage(machine):
 async def test_no_trial_task_starts_after_the_daily_attempt_limit_is_reached(machine):
     await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
     assert count_starts(machine) == 1
+
+
+async def test_failure_without_a_trial_is_given_back_once_a_later_trial_shows_an_outage(machine):
+    assert await machine.run_once("exit 1", attempts=1, daily_attempts=1) == ["crashed"]
+    machine.lab.open("api", "Add an index")
+    await machine.run_once("exit 1", attempts=1, daily_attempts=3)
+    assert [attempts for attempts, _ in await list_runs(machine)] == [0, 0]
+
+
+async def test_known_outage_still_excuses_a_failure_when_no_new_trial_can_run(machine, monkeypatch):
+    monkeypatch.setattr(blame, "FAILURES_PER_TRIAL", 0)
+    machine.lab.open("api", "Add an index")
+    assert await machine.run_once("exit 1", attempts=1, daily_attempts=2) == ["agent-failed"] * 2
 
 
 async def test_outage_that_interrupts_the_last_attempt_publishes_nothing(machine):

@@ -75,12 +75,18 @@ class AgentFailures:
         return self._read_history().outage
 
     async def blame_profile(
-        self, attempt: FailedAttempt, trial: TrialRunner, *, did_work: bool, is_decisive: bool
+        self,
+        attempt: FailedAttempt,
+        trial: TrialRunner | None,
+        *,
+        did_work: bool,
+        is_decisive: bool,
     ) -> list[int]:
         """Record a failed attempt, and return the tokens of the attempts that failed because of the profile.
 
         The list is empty if ``attempt`` counts against its issue. ``is_decisive`` means that if the attempt
-        counts, a hold or a push follows that no later trial could take back.
+        counts, a hold or a push follows that no later trial could take back. ``trial`` is ``None`` if none
+        may run. A known outage then stands, and any other failure counts until a later trial gives it back.
         """
         async with self._edit_history() as history:
             if history.is_fault_of_issue(attempt):
@@ -90,11 +96,11 @@ class AgentFailures:
             is_known_outage = history.outage and is_same_error(
                 history.outage.failure, attempt.failure
             )
-            if is_known_outage and history.excused < FAILURES_PER_TRIAL:
+            if is_known_outage and (trial is None or history.excused < FAILURES_PER_TRIAL):
                 history.excused += 1
                 return similar_tokens
             is_repeated = not did_work and len(similar_tokens) > 1
-            if not (is_decisive or is_repeated):
+            if trial is None or not (is_decisive or is_repeated):
                 return []
             failure = await trial(attempt.item)
             if failure is None:
@@ -107,7 +113,7 @@ class AgentFailures:
             return similar_tokens
 
     async def record_success(
-        self, item: str, outage: FailedAttempt | None, trial: TrialRunner
+        self, item: str, outage: FailedAttempt | None, trial: TrialRunner | None
     ) -> None:
         """Record that the agent has finished work on ``item``, which clears the profile's recent failures.
 
@@ -118,7 +124,7 @@ class AgentFailures:
         async with self._edit_history() as history:
             if history.outage != outage:
                 return  # The outage began while this agent ran.
-            if outage and outage.item != item:
+            if trial and outage and outage.item != item:
                 # The agent works now. If the trial still fails, it has shown nothing about the profile.
                 failure = await trial(outage.item)
                 if failure and is_same_error(failure, outage.failure):

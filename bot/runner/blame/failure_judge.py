@@ -57,7 +57,7 @@ class FailureJudge:
         Call this after each run of the agent. ``job`` has what is left of the attempt's time and money.
         """
         item = self._job.item
-        trial = partial(self._run_trial, job)
+        trial = partial(self._run_trial, job) if self._may_run_trial(job) else None
         if did_work and ending.kind == "exited":
             await self._failures.record_success(item, self._known_outage, trial)
             return None
@@ -70,17 +70,15 @@ class FailureJudge:
         detail = f"{ending.detail}, and does no better on a trivial task, so this does not count"
         return AttemptResult(AttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
-    async def _run_trial(self, job: launch.LaunchJob, item: str) -> FailureSignature | None:
-        """Give the agent the trivial task, and return its failure, or ``None`` if it passes.
-
-        No trial runs, and the result is ``None``, if time or money is used up or this is the day's last
-        attempt.
-        """
+    def _may_run_trial(self, job: launch.LaunchJob) -> bool:
+        """Return whether ``job`` has time and money left for a trial, and this is not the day's last attempt."""
         is_spent = any(
             remainder is not None and remainder <= 0 for remainder in (job.minutes, job.dollars)
         )
-        if is_spent or self._job.is_last_today:
-            return None
+        return not (is_spent or self._job.is_last_today)
+
+    async def _run_trial(self, job: launch.LaunchJob, item: str) -> FailureSignature | None:
+        """Give the agent the trivial task, and return its failure, or ``None`` if it passes."""
         add_to_log(job.log, "=== a trivial task, to see whether the agent can work at all")
         trial = replace(prepare_trial(job), variables={**job.variables, "ECOS_ITEM": item})
         return await run_trial(trial, self._parts.workspaces.git, self._trial_progress)
