@@ -120,9 +120,10 @@ async def _perform_merge_step(task: Task) -> WriteResult:
         )
     if isinstance(verdict, MergeStage):
         return _finish_with_stage(verdict)
-    if call is None or verdict is not (
-        MergeStep.MARK_READY if action.is_draft else MergeStep.MERGE
-    ):
+    if action.is_draft and verdict is not MergeStep.MARK_READY:
+        # It is no draft any more, perhaps through an earlier try whose answer was lost.
+        return Performed(status=200, already=True)
+    if call is None or not (action.is_draft or verdict is MergeStep.MERGE):
         return Performed(status=0, already=True)
     if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
         return Performed(status=0, already=True)
@@ -220,7 +221,7 @@ def _record_outcome(
         return
     if outcome is not None:  # Also after a cancellation, which may have come too late.
         store_pinned_pull(branch, action.asked, replace(pinned, stage=outcome.stage), index)
-    elif action.is_draft:
+    elif action.is_draft and done.status:  # Without a status, it is still a draft.
         store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
 
 

@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 
 from bot.features.merging.arguments import ListMerge, RequestMerge
+from bot.features.merging.verdict import CHECKS_GRACE_PERIOD
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutBefore
+from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -72,6 +73,25 @@ def test_merge_retry_after_a_sleep_honours_a_cancellation_written_meanwhile():
     desk.now += HOUR
     desk.settle()
     assert desk.list_merged() == []
+
+
+def test_draft_is_marked_ready_after_a_sleep_made_the_first_try_too_old():
+    faults = FaultPlan(rules=(Rule(TimeoutBefore(), "POST", "/graphql"),))
+    desk = MergeHarness(draft=True, plan=faults)
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
+    while not any(isinstance(e, Requested) and e.path == "/graphql" for e in desk.world.journal):
+        desk.wait(100)
+    desk.now += HOUR
+    desk.settle()
+    assert desk.list_stages(FIRST) == ["merged"]
+
+
+def test_checks_get_time_to_appear_although_the_answer_to_marking_ready_was_lost():
+    faults = FaultPlan(rules=(Rule(TimeoutAfter(), "POST", "/graphql"),))
+    desk = MergeHarness(draft=True, plan=faults)
+    desk.merge(FIRST)
+    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls
+    assert 0 < pinned.ready_at <= desk.list_merges()[0].at - CHECKS_GRACE_PERIOD
 
 
 def test_comment_edited_into_a_merge_command_before_the_poll_is_ignored():
