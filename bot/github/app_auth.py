@@ -11,7 +11,6 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
-from email.utils import parsedate_to_datetime
 from functools import lru_cache
 
 import jwt
@@ -23,6 +22,7 @@ from bot.errors import Misconfigured, Outage
 from bot.github.limits import is_rate_limited
 from bot.github.objects import parse_shape, to_instant
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
+from bot.system.http_date import parse_http_instant
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration, InstallationId, Instant
 
@@ -228,11 +228,10 @@ class AppAuth:
         """Learn GitHub's time from its ``Date`` header. Return True if our time was wrong, so that a new JWT
         may be accepted.
         """
-        try:
-            github_now_ms = parsedate_to_datetime(date or "").timestamp() * 1000
-        except (ValueError, OverflowError):
+        github_now = parse_http_instant(date)
+        if github_now is None:
             return False
-        skew = int(github_now_ms) - self._now()
+        skew = github_now - self._now()
         if abs(skew - self._clock_skew_ms) < MIN_CLOCK_CORRECTION:
             return False
         self._clock_skew_ms = skew

@@ -9,12 +9,12 @@ import json
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import datetime
-from email.utils import parsedate_to_datetime
 
 from bot.errors import Outage
 from bot.github.objects import Shape, to_instant
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered, build_next_page_call, parse_answer, require_answer
+from bot.system.http_date import parse_http_instant
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 
 IGNORED_DELIVERY_STATUS = 204
@@ -203,7 +203,4 @@ def is_redelivery_accepted(outcome: Outcome) -> bool:
 def read_date_header(outcome: Outcome) -> Instant | None:
     """Return GitHub's time from the ``Date`` header (RFC 9110 §6.6.1), or None if the outcome has no date."""
     text = outcome.headers.get("date", "") if isinstance(outcome, GitHubAnswer) else ""
-    try:
-        return Instant(int(parsedate_to_datetime(text).timestamp()) * 1000)
-    except ValueError:
-        return None
+    return parse_http_instant(text)

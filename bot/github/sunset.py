@@ -4,10 +4,10 @@ later answers with 410.
 https://docs.github.com/rest/about-the-rest-api/api-versions (RFC 9745, RFC 8594)
 """
 
-from datetime import UTC, datetime, timedelta
-from email.utils import parsedate_to_datetime
+from datetime import timedelta
 
 from bot.github.port import GitHubAnswer
+from bot.system.http_date import parse_http_date
 
 API_VERSION_ENDED_MESSAGE = "GitHub ended the version of its API that ecos uses: update ecos"
 SUNSET_WARNING_PERIOD = timedelta(days=180)
@@ -24,8 +24,8 @@ def build_sunset_warning(answer: GitHubAnswer) -> str | None:
     """
     if "sunset" not in answer.headers:
         return None
-    end = _parse_http_date(answer.headers["sunset"])
-    now = _parse_http_date(answer.headers.get("date"))
+    end = parse_http_date(answer.headers["sunset"])
+    now = parse_http_date(answer.headers.get("date"))
     if end is None or (now is not None and end - now > SUNSET_WARNING_PERIOD):
         return None
     return f"GitHub will end the version of its API that ecos uses on {end:%Y-%m-%d}: update ecos before that"
@@ -39,15 +39,6 @@ def is_api_version_ended(answer: GitHubAnswer) -> bool:
     message = explanation.lower() if isinstance(explanation, str) else ""
     if any(word in message for word in _ITEM_GONE_WORDS):
         return False
-    end = _parse_http_date(answer.headers.get("sunset"))
-    now = _parse_http_date(answer.headers.get("date"))
+    end = parse_http_date(answer.headers.get("sunset"))
+    now = parse_http_date(answer.headers.get("date"))
     return "version" in message or (end is not None and now is not None and end <= now)
-
-
-def _parse_http_date(text: str | None) -> datetime | None:
-    """Parse an HTTP date, which is in UTC unless it names a zone. Return None for anything else."""
-    try:
-        moment = parsedate_to_datetime(text or "")
-    except (ValueError, OverflowError):
-        return None
-    return moment if moment.tzinfo else moment.replace(tzinfo=UTC)

@@ -8,11 +8,11 @@ Until then the replica goes on by its own count, so nothing waits and nothing en
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from email.utils import mktime_tz, parsedate_tz
 from typing import Any
 
 import structlog
 
+from bot.system.http_date import parse_http_instant
 from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Instant
 
@@ -82,7 +82,7 @@ class CheckedClock:
         """Compare the ``Date`` header of a response from GitHub with the other sources, and correct the time
         if needed.
         """
-        if (github_time := _parse_date_header(date)) is None:
+        if (github_time := parse_http_instant(date)) is None:
             return
         machine_time = self._machine_clock()
         counted_time = self._monotonic_clock() + self._offset_ms
@@ -176,11 +176,3 @@ class CheckedClock:
 
 def _are_within_tolerance(first_ms: int, second_ms: int) -> bool:
     return abs(first_ms - second_ms) <= TOLERANCE_MS
-
-
-def _parse_date_header(date: str | None) -> int | None:
-    """Return the time in an HTTP ``Date`` header in milliseconds, or ``None`` if it is missing or malformed."""
-    try:
-        return mktime_tz(fields) * 1000 if (fields := parsedate_tz(date or "")) else None
-    except (ValueError, OverflowError):
-        return None

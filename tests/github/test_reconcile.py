@@ -13,6 +13,7 @@ from bot.github.reconcile import (
     build_redelivery_call,
     find_missed_deliveries,
     is_redelivery_accepted,
+    read_date_header,
     read_delivery_payload,
 )
 from bot.vocabulary import AttemptId, Duration, Instant
@@ -151,3 +152,16 @@ def test_redelivery_is_accepted_on_202_refused_on_422_and_an_outage_on_503() -> 
     assert not is_redelivery_accepted(GitHubAnswer(422))
     with pytest.raises(Outage):
         is_redelivery_accepted(GitHubAnswer(503))
+
+
+@pytest.mark.parametrize(
+    ("date", "expected"),
+    [
+        ("Mon, 02 Mar 2026 09:00:00 GMT", NINE),
+        ("Mon Mar  2 09:00:00 2026", NINE),
+        ("Mon, 02 Mar 99999999999999999999 09:00:00 GMT", None),
+        ("soon", None),
+    ],
+)
+def test_date_header_is_read_as_utc_and_ignored_if_it_is_no_date(date, expected):
+    assert read_date_header(GitHubAnswer(200, {"date": date})) == expected

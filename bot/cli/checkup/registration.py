@@ -6,7 +6,6 @@ The requests to GitHub go through the running bot.
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from email.utils import parsedate_to_datetime
 from typing import Any
 
 from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
@@ -28,6 +27,7 @@ from bot.github.registration import (
     RATE_LIMIT_PATH,
     WEBHOOK_CONFIG_PATH,
 )
+from bot.system.http_date import parse_http_instant
 from bot.vocabulary import Instant
 
 LOW_RATE_LIMIT_SHARE = 0.1
@@ -293,11 +293,10 @@ def check_clock_skew(answer: GitHubAnswer, local_time: Instant, *, signs: bool =
 
     A large skew is an error only if ecos ``signs`` its requests with the time, as an App does.
     """
-    try:
-        github_time = parsedate_to_datetime(answer["headers"].get("date", ""))
-    except ValueError:
+    github_time = parse_http_instant(answer["headers"].get("date"))
+    if github_time is None:
         return report_warning("clock", "cannot be checked: GitHub named no date")
-    skew_seconds = (local_time - round(github_time.timestamp() * 1000)) / 1000
+    skew_seconds = (local_time - github_time) / 1000
     message = f"{skew_seconds:+.0f} s from GitHub's"
     if signs and abs(skew_seconds) * 1000 >= JWT_BACKDATING:
         return report_wrong(

@@ -2,11 +2,11 @@
 
 import re
 from collections.abc import Iterator
-from email.utils import parsedate_to_datetime
 from enum import StrEnum
 from math import isfinite
 
 from bot.record.draft import CrewFault
+from bot.system.http_date import parse_http_date
 
 
 class ModelCallFailed(Exception):
@@ -136,11 +136,10 @@ def parse_retry_after(error: BaseException) -> float:
     try:
         seconds = float(text)
     except ValueError:
-        try:
-            retry_at, now = map(parsedate_to_datetime, (text, headers.get("date", "")))
-            seconds = (retry_at - now).total_seconds()
-        except (ValueError, TypeError):
+        retry_at, now = map(parse_http_date, (text, headers.get("date")))
+        if retry_at is None or now is None:
             return 0
+        seconds = (retry_at - now).total_seconds()
     return max(0, seconds) if isfinite(seconds) else 0
 
 

@@ -7,7 +7,6 @@ import html
 import re
 import time
 from collections.abc import Iterator
-from email.utils import mktime_tz, parsedate_tz
 from typing import Any
 from urllib.parse import quote
 
@@ -26,6 +25,7 @@ from bot.orchestrator.runtime.paper_library import (
     extract_keywords,
     split_normalized_words,
 )
+from bot.system.http_date import parse_http_date
 from bot.system.network.clients import create_blocking_client
 from bot.system.network.libraries import explain_library_failure
 from bot.text.bot_address import strip_hidden_characters
@@ -71,8 +71,8 @@ def _parse_retry_after(retry_after: str) -> float:
     """Return the seconds to wait that a Retry-After header gives as a number or a date, or 0 if it is invalid."""
     if retry_after.isdecimal():
         return float(retry_after)
-    date = parsedate_tz(retry_after)
-    return mktime_tz(date) - time.time() if date and date[0] < 10_000 else 0
+    date = parse_http_date(retry_after)
+    return date.timestamp() - time.time() if date else 0
 
 
 class _ArxivSession:
