@@ -10,6 +10,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import CrewAnswered, Drafted, Ending
 from bot.features.drafts.inbounds import CrewStepped
 from bot.features.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS
+from bot.features.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rates
 from bot.lab.sandbox.model.records import Reaction, User
@@ -312,6 +313,22 @@ def test_unanswered_draft_expires() -> None:
     harness = start_with_proposal(course=SimulationSettings(limits=Limits(expiry=HOUR)))
     harness.wait(2 * HOUR)
     assert list_draft_endings(harness) == [Ending.EXPIRED]
+
+
+def test_watcher_forgets_a_draft_that_has_expired(monkeypatch) -> None:
+    watchers = []
+    run = ProposalWatcher.run
+
+    def record_and_run(watcher):
+        watchers.append(watcher)
+        return run(watcher)
+
+    monkeypatch.setattr(ProposalWatcher, "run", record_and_run)
+    harness = start_with_proposal(course=SimulationSettings(limits=Limits(expiry=HOUR)))
+    assert watchers[-1]._wake_signals
+    harness.wait(2 * HOUR)
+    assert not watchers[-1]._wake_signals
+    assert not watchers[-1]._logged_causes
 
 
 def test_private_issue_is_left_out_of_the_model_input_for_a_public_plan() -> None:

@@ -36,7 +36,8 @@ class ProposalWatcher(FeatureWorker):
         super().__init__(context, around)
         self._wake_signals: dict[DraftId, Signal] = {}
         """The watched proposals, each with the signal that wakes its coroutine."""
-        self._logged_causes: set[str] = set()
+        self._logged_causes: dict[DraftId, set[str]] = {}
+        """For each watched proposal, the causes of what was submitted to the log about it."""
 
     async def run(self) -> None:
         changed = self._context.watch_state(OPEN_DRAFTS.of)
@@ -82,7 +83,7 @@ class ProposalWatcher(FeatureWorker):
                 ):  # ecos may have been away for days
                     await self._poll_reactions(draft_id, call)
                 await self._log_once(f"crew:{draft_id}:lapsed", DraftLapsed(draft_id, draft.item))
-                return
+                break
             if call is not None:
                 poll_at = poll_at or self._compute_next_poll_time(draft)
                 if poll_at <= context.now:
@@ -90,7 +91,14 @@ class ProposalWatcher(FeatureWorker):
                     await self._poll_reactions(draft_id, call)
                     continue
             await self._wake_signals[draft_id].wait(min(poll_at or expires_at, expires_at))
+        await self._forget_once_ended(draft_id)
+
+    async def _forget_once_ended(self, draft_id: DraftId) -> None:
+        """Forget a draft as soon as the log has ended it. If that came earlier, it would be watched again."""
+        while draft_id in OPEN_DRAFTS.of(self._context.state):
+            await self._wake_signals[draft_id].wait()
         del self._wake_signals[draft_id]
+        self._logged_causes.pop(draft_id, None)
 
     async def _end_draft_if_closed(self, draft_id: DraftId, draft: Draft) -> bool:
         """End a draft if its proposal is closed. Return ``False`` if GitHub did not answer."""
@@ -157,6 +165,7 @@ class ProposalWatcher(FeatureWorker):
         self, cause: str, inbound: DraftJudged | DraftLapsed | ProposalFoundClosed
     ) -> None:
         """Submit ``inbound`` to the log once per term. The log drops a duplicate from an earlier term by its cause."""
-        if cause not in self._logged_causes:
-            self._logged_causes.add(cause)
+        logged_causes = self._logged_causes.setdefault(inbound.draft, set())
+        if cause not in logged_causes:
+            logged_causes.add(cause)
             await self._context.propose(Received(inbound), cause)
