@@ -59,6 +59,17 @@ _STEP_LIST_TITLE = compile_lazily(
     r"|sous composants|sub ?components|mise en (?:oeuvre|place)|actions)\b"
 )
 _BARE_STEPS_LABEL = compile_lazily(r"\W*(?:steps|[ée]tapes)\W*", re.IGNORECASE)
+_BUG_REPORT_LABEL = compile_lazily(
+    r"\W*(?:(?:describe the )?bug(?: report| description)?|description du bug|what happened"
+    r"|(?:actual|observed)(?: behaviou?r| results?| output)?|expected(?: behaviou?r)?"
+    r"|(?:comportement|r[ée]sultat) (?:obtenu|observ[ée]|constat[ée])|comportement attendu)"
+    r"\s*(?::|\W*$)",
+    re.IGNORECASE,
+)
+"""Matches a heading or label that bug reports have. Plans have an "Expected result" too."""
+_SYMPTOM = compile_lazily(
+    r"\b(?:crash(?:es|ed)|freezes|hangs|traceback|ça plante)\b", re.IGNORECASE
+)
 _NON_STEP_TITLE = compile_lazily(
     r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
     r"|constraints|contraintes|requirements|exigences|files|fichiers|current|actuel(?:le)?|existant"
@@ -178,7 +189,12 @@ def _choose_plain_steps(
     ``work`` holds the lines that are clearly work already.
     """
     sections_with_work = {outer for place in work for outer in place.above}
-    entries = [place for place in places if _is_plain_entry(place) and _is_under_step_title(place)]
+    is_bug_report = _is_bug_report(places)
+    entries = [
+        place
+        for place in places
+        if _is_plain_entry(place) and _is_under_step_title(place, is_bug_report=is_bug_report)
+    ]
     numbered = [place for place in entries if place.number]
     if work:
         titles_with_marks = {
@@ -260,7 +276,16 @@ def _is_plain_entry(place: PlacedLine) -> bool:
     return place.is_list_entry and not (is_nested or is_optional or is_label or place.has_box)
 
 
-def _is_under_step_title(place: PlacedLine) -> bool:
+def _is_bug_report(places: Sequence[PlacedLine]) -> bool:
+    """Return whether the text has a section such as "Actual result", or opens with a symptom such as a crash."""
+    opening = (place for place in places if not (place.above or place.level))
+    if any(_SYMPTOM.search(place.line.text) for place in opening):
+        return True
+    labels = (place.line.text for place in places if not (place.cells or place.is_list_entry))
+    return any(_BUG_REPORT_LABEL.match(label[:MAX_LABEL_CHARS]) for label in labels)
+
+
+def _is_under_step_title(place: PlacedLine, *, is_bug_report: bool = False) -> bool:
     """Return whether the nearest informative title above ``place`` announces steps.
 
     The title of the whole text does not apply inside its sections, unless it names a phase.
@@ -270,22 +295,23 @@ def _is_under_step_title(place: PlacedLine) -> bool:
     for distance, title in enumerate(place.enclosing_titles):
         if distance and title.level == 1 and not read_phase_name(title):
             return False
-        if _may_introduce_reproduction(title):
+        if _may_introduce_reproduction(title, is_bug_report=is_bug_report):
             continue
         if (verdict := _announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
             return verdict
     return False
 
 
-def _may_introduce_reproduction(title: PlacedLine) -> bool:
+def _may_introduce_reproduction(title: PlacedLine, *, is_bug_report: bool) -> bool:
     """Return whether ``title`` is a bare "Steps:", as above the steps that reproduce a bug.
 
-    A document with a title of its own is not taken for a bug report.
+    Plans have the heading "Steps" too, so a heading counts only if the text ``is_bug_report``. A document with
+    a title of its own is not taken for a bug report.
     """
     is_in_document = any(outer.level == 1 for outer in title.above)
-    return not (title.is_heading or is_in_document) and bool(
-        _BARE_STEPS_LABEL.fullmatch(title.line.text)
-    )
+    if is_in_document or (title.is_heading and not is_bug_report):
+        return False
+    return bool(_BARE_STEPS_LABEL.fullmatch(title.line.text))
 
 
 @lru_cache(maxsize=64)
