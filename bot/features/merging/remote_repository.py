@@ -15,6 +15,7 @@ from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.merges import MergeStage
 from bot.state.model import State
 from bot.vocabulary import (
     InstallationId,
@@ -70,6 +71,24 @@ class _PushRestrictions(Shape):
     users: tuple[Account, ...] = ()
 
 
+class _BranchProtection(Shape):
+    restrictions: _PushRestrictions | None = None
+
+
+class _ProtectionSummary(Shape):
+    enabled: bool = True
+
+
+class _Branch(Shape):
+    protected: bool
+    protection: _ProtectionSummary | None = None
+
+    @property
+    def has_protection_rule(self) -> bool:
+        """Whether the branch may have a protection rule. A ruleset alone also makes it ``protected``."""
+        return self.protected and (self.protection is None or self.protection.enabled)
+
+
 @dataclass(frozen=True, slots=True)
 class RemoteRepository:
     """A client that reads from one repository on GitHub what a merge depends on."""
@@ -115,22 +134,44 @@ class RemoteRepository:
             return False
         return (await self._fetch_permission(person)).is_at_least(Permission.WRITE)
 
-    async def may_push(self, person: Actor, branch: str) -> bool:
-        """Return whether the push restrictions of ``branch`` allow ``person`` to push.
+    async def find_push_refusal(self, person: Actor, branch: str) -> MergeStage | None:
+        """Return why ecos must not merge into ``branch`` for ``person``, or None if they could do so by hand.
 
-        ecos checks this itself, since an administrator's token would bypass the restrictions. Only such a
-        token can read them. The members of the teams that they allow are not looked up.
+        ecos checks this itself, since its own account may have a right to push that ``person`` lacks.
         """
         if person == DASHBOARD_OPERATOR:
-            return True
+            return None
+        if "update" in await self._fetch_rule_types(branch):
+            return MergeStage.PROTECTED  # Only those who bypass the ruleset may push.
+        refusal = await self._check_push_restrictions(person, branch)
+        if refusal and (await self._fetch_permission(person)).is_at_least(Permission.ADMIN):
+            return None
+        return refusal
+
+    async def _check_push_restrictions(self, person: Actor, branch: str) -> MergeStage | None:
+        """Return a refusal unless ``branch`` is known to have no list of who may push, or one with ``person``.
+
+        Reading the list takes an administrator's rights. The members of its teams are not looked up.
+        """
         path = f"{reader.build_repository_path(self.name)}/branches/{reader.quote_path_segment(branch)}"
-        call = Call(self.installation, "GET", f"{path}/protection/restrictions")
-        restrictions = reader.parse_if_present(
-            await self.send(call), _PushRestrictions, "who may push"
-        )
-        if restrictions is None or any(user.id == person.id for user in restrictions.users):
-            return True
-        return (await self._fetch_permission(person)).is_at_least(Permission.ADMIN)
+        outcome = await self.send(Call(self.installation, "GET", f"{path}/protection"))
+        protection = reader.parse_if_present(outcome, _BranchProtection, "who may push")
+        if protection is not None:
+            restrictions = protection.restrictions
+            if restrictions is None or any(user.id == person.id for user in restrictions.users):
+                return None
+            return MergeStage.PROTECTED
+        outcome = await self.send(Call(self.installation, "GET", path))
+        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        if shown_branch is None:
+            return MergeStage.FORBIDDEN
+        return MergeStage.PUSHERS_UNKNOWN if shown_branch.has_protection_rule else None
+
+    async def _fetch_rule_types(self, branch: str) -> set[str]:
+        """Fetch the types of the rules that rulesets give ``branch``."""
+        path = f"rules/branches/{reader.quote_path_segment(branch)}"
+        rules = await self.fetch_list(ListEndpoint("rules", path, _BranchRule))
+        return {rule.type for rule in rules or ()}
 
     async def _fetch_permission(self, person: Actor) -> Permission:
         call = reader.build_permission_call(self.installation, self.name, person.login)
@@ -153,9 +194,7 @@ class RemoteRepository:
         """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
         call = reader.build_repository_call(self.installation, self.name)
         allowed = reader.parse_answer(await self.send(call), _AllowedMergeMethods, "a repository")
-        path = f"rules/branches/{reader.quote_path_segment(base)}"
-        rules = await self.fetch_list(ListEndpoint("rules", path, _BranchRule)) or []
-        needs_linear_history = any(rule.type == "required_linear_history" for rule in rules)
+        needs_linear_history = "required_linear_history" in await self._fetch_rule_types(base)
         if allowed.allow_merge_commit and not needs_linear_history:
             return "merge"
         return "squash" if allowed.allow_squash_merge else "rebase"

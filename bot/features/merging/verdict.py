@@ -78,8 +78,8 @@ async def judge_candidate(candidate: MergeCandidate, send: Send) -> MergeStage |
         return ending
     if not await remote.may_write(candidate.request.by):
         return MergeStage.NO_RIGHT
-    if not await remote.may_push(candidate.request.by, pinned.base):
-        return MergeStage.PROTECTED
+    if refusal := await remote.find_push_refusal(candidate.request.by, pinned.base):
+        return refusal
     if remote_pull.draft:
         # Whoever made it a draft again does not want it merged.
         return MergeStage.DRAFT if pinned.ready_at else MergeStep.MARK_READY

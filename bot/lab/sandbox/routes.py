@@ -40,6 +40,7 @@ _ACTIONS_WRITE: Need = (("actions", "write"),)
 _STATUSES: Need = (("statuses", "read"),)
 _FILES: Need = (("contents", "read"),)
 _FILES_WRITE: Need = (("contents", "write"),)
+_ADMINISTRATION: Need = (("administration", "read"),)
 _PULLS: Need = (("pull_requests", "read"),)
 _PULLS_WRITE: Need = (("pull_requests", "write"),)
 
@@ -232,7 +233,8 @@ ROUTES = (
     Route("GET", _JOB, actions.show_job, _ACTIONS),
     Route("GET", _JOB + "/logs", actions.redirect_to_log, _ACTIONS),
     Route("GET", _R + "/rules/branches/{branch}", pulls.list_rules),
-    Route("GET", _R + "/branches/{branch}/protection/restrictions", pulls.show_pushers),
+    Route("GET", _R + "/branches/{branch}", pulls.show_branch, _FILES),
+    Route("GET", _R + "/branches/{branch}/protection", pulls.show_protection, _ADMINISTRATION),
     Route("GET", _P + "/files", pulls.list_files, _PULLS),
     Route("GET", _R + "/commits/{sha}/pulls", pulls.list_of_commit, _PULLS),
     Route("GET", _P + "/reviews", comments.list_reviews, _PULLS),

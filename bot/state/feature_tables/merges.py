@@ -24,6 +24,7 @@ class MergeStage(StrEnum):
     CHECKS_FAILED = "checks-failed"
     BEHIND = "behind"
     PROTECTED = "protected"
+    PUSHERS_UNKNOWN = "pushers-unknown"
     NO_RIGHT = "no-right"
     FORBIDDEN = "forbidden"
     REFUSED = "refused"

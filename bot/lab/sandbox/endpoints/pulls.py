@@ -5,12 +5,14 @@ from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.code import MergeOptions, merge_pull
 from bot.lab.sandbox.endpoints.issues import pull_at
 from bot.lab.sandbox.model.commits import found, tip_of
-from bot.lab.sandbox.model.merging import check_plan, conflicts, has_just_moved
+from bot.lab.sandbox.model.merging import check_plan, conflicts, has_just_moved, required_in
 from bot.lab.sandbox.model.records import MERGE_METHODS, Ref
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
+from bot.lab.sandbox.shapes.commit import rest_commit
 from bot.lab.sandbox.shapes.diff import list_changed_files
 from bot.lab.sandbox.shapes.pull import branch_of, listed_pull, pull_request
+from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.user import simple_user
 from bot.vocabulary import Permission
 
@@ -61,6 +63,9 @@ def merge(call: Call) -> Outcome:
     pushers = call.repo.pushers if branch.into == call.repo.default_branch else None
     if pushers is not None and not is_admin and call.by.user not in pushers:
         raise Refusal(405, "You're not authorized to push to this branch.")
+    updaters = call.repo.updaters if branch.into == call.repo.default_branch else None
+    if updaters is not None and call.by.user not in updaters:
+        raise Refusal(405, "Repository rule violations found\n\nCannot update this protected ref.")
     options = MergeOptions(
         method,
         call.body.get("commit_title"),
@@ -74,17 +79,51 @@ def merge(call: Call) -> Outcome:
     )
 
 
-def show_pushers(call: Call) -> Outcome:
-    """Only an administrator sees who may push to a protected branch."""
-    is_admin = isinstance(call.caller, AsUser) and call.covers(Permission.ADMIN)
-    pushers = call.repo.pushers if call.args["branch"] == call.repo.default_branch else None
-    if pushers is None or not is_admin:
-        raise not_found()
-    users = [simple_user(call.store, call.store.users[user]) for user in pushers]
-    branch = f"{call.store.full_name(call.repo)}/branches/{call.repo.default_branch}"
-    url = f"https://api.github.com/repos/{branch}/protection/restrictions"
-    urls = {f"{name}_url": f"{url}/{name}" for name in ("users", "teams", "apps")}
-    return Outcome(200, {"url": url, **urls, "users": users, "teams": [], "apps": []})
+def _has_branch_protection(call: Call) -> bool:
+    """Return whether the branch in the path has a protection rule. A ruleset is none."""
+    repo = call.repo
+    is_default = call.args["branch"] == repo.default_branch
+    return is_default and (repo.pushers is not None or repo.admins_pass)
+
+
+def show_branch(call: Call) -> Outcome:
+    """Show a branch. Every reader sees whether it is protected, but not who may push to it."""
+    store, repo, name = call.store, call.repo, call.args["branch"]
+    tip = tip_of(store, Ref(repo.id, name))
+    if tip is None:
+        raise Refusal(404, "Branch not found")
+    has_protection = _has_branch_protection(call)
+    has_ruleset = name == repo.default_branch and bool(
+        required_in(store, repo.id) or repo.needs_linear_history or repo.updaters is not None
+    )
+    url = f"{api_url(store, repo)}/branches/{name}"
+    branch = {
+        "name": name,
+        "commit": rest_commit(store, repo, tip),
+        "_links": {"self": url, "html": f"{web_url(store, repo)}/tree/{name}"},
+        "protected": has_protection or has_ruleset,
+        "protection": {"enabled": has_protection},
+        "protection_url": f"{url}/protection",
+    }
+    return Outcome(200, branch)
+
+
+def show_protection(call: Call) -> Outcome:
+    """Show who may push to a branch, but only to an administrator or an App that may read the administration."""
+    if isinstance(call.caller, AsUser):
+        if not call.covers(Permission.ADMIN):
+            raise not_found()
+    elif "administration" not in call.store.app.permissions:  # Also in a public repository.
+        raise Refusal(403, "Resource not accessible by integration")
+    if not _has_branch_protection(call):
+        raise Refusal(404, "Branch not protected")
+    url = f"{api_url(call.store, call.repo)}/branches/{call.repo.default_branch}/protection"
+    if call.repo.pushers is None:
+        return Outcome(200, {"url": url})
+    users = [simple_user(call.store, call.store.users[user]) for user in call.repo.pushers]
+    urls = {f"{name}_url": f"{url}/restrictions/{name}" for name in ("users", "teams", "apps")}
+    restrictions = {"url": f"{url}/restrictions", **urls, "users": users, "teams": [], "apps": []}
+    return Outcome(200, {"url": url, "restrictions": restrictions})
 
 
 def list_rules(call: Call) -> Outcome:
@@ -101,6 +140,8 @@ def list_rules(call: Call) -> Outcome:
     rules = (
         [{"type": "required_linear_history", **ruleset}] if call.repo.needs_linear_history else []
     )
+    if call.repo.updaters is not None:
+        rules.append({"type": "update", **ruleset})
     if not required:
         return Outcome(200, rules)
     rule = {

@@ -57,6 +57,7 @@ class Repository:
     """``is_strict``: a pull request must be up to date with the default branch. ``admins_pass``: its rules do not
     bind administrators, as is the default for branch protection. ``needs_linear_history``: that branch takes no
     merge commit. ``pushers``: if set, the only people besides administrators who may push to it.
+    ``updaters``: if set, a ruleset restricts updates of that branch, and only these accounts bypass it.
     """
 
     id: RepoId
@@ -75,6 +76,7 @@ class Repository:
     needs_linear_history: bool = False
     admins_pass: bool = False
     pushers: tuple[UserId, ...] | None = None
+    updaters: tuple[UserId, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True)
