@@ -1,9 +1,11 @@
 """Presents pushed work to people, by writing its commit message and opening or updating its pull request."""
 
+import asyncio
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
+from itertools import takewhile
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -27,6 +29,7 @@ from bot.runner.description import (
     render_pull_description,
     render_pull_title,
     render_report_marker,
+    render_section_marker,
     render_update_comment,
 )
 from bot.runner.git.workspace import Workspace
@@ -39,6 +42,8 @@ from bot.vocabulary import IssueRef
 
 _MAX_DESCRIPTION_EDITS = 3
 """How often the runner tries to add a section while others keep replacing the description."""
+_SECTION_WAITS_SECONDS = (0.5, 1, 2, 4, 8, 15)
+"""The pauses between the looks for another machine's section. After the last, that machine counts as gone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +88,7 @@ async def open_or_update_pull(
         opening = render_joint_pull_opening(job, joint, template)
         extend = partial(add_issue_section, job=_mask_title(parts, job), report=report, issue=issue)
         title = render_joint_pull_title(job, joint)
+        await _wait_for_previous_section(parts, workspace)
         pull = await parts.pulls.find_or_open_pull(
             workspace.ref, workspace.branch, title, extend(opening)
         )
@@ -102,6 +108,23 @@ async def open_or_update_pull(
             render_report_marker(job, report),
         )
     return pull
+
+
+async def _wait_for_previous_section(parts: RunnerParts, workspace: Workspace) -> None:
+    """Wait until the issue that joined the plan's branch just before this one has its section in the description.
+
+    Of two edits at once, GitHub keeps only the later. So machines edit in the order of their commits.
+    """
+    ref = workspace.ref
+    earlier_issues = list(takewhile(lambda issue: issue != ref.number, workspace.joined_issues))
+    if not earlier_issues:
+        return
+    marker = render_section_marker(earlier_issues[-1])
+    for seconds in _SECTION_WAITS_SECONDS:
+        pull = await parts.pulls.find_branch_pull(ref.repo, workspace.branch)
+        if pull and marker in await parts.pulls.read_description(IssueRef(ref.repo, pull.number)):
+            return
+        await asyncio.sleep(seconds)
 
 
 async def _extend_description(

@@ -124,12 +124,17 @@ def render_joint_pull_opening(job: Job, joint: Joint, template: str) -> str:
     )
 
 
+def render_section_marker(issue: int) -> str:
+    """Return the hidden marker line of the section that an issue has in a joint pull request's description."""
+    return render_agent_mark(hash_text(f"section {issue}"))
+
+
 def add_issue_section(description: str, job: Job, report: Report, issue: str) -> str:
     """Return the description of a plan's joint pull request with a section for ``job`` added, unless it has one.
 
     ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
     """
-    mark = render_agent_mark(hash_text(f"section {job.number}"))
+    mark = render_section_marker(job.number)
     if mark in description:
         return description
     external_dependencies = (

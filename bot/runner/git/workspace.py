@@ -81,7 +81,9 @@ class Workspace:
         Earlier versions of ecos had the workspace itself at this path.
         """
         self.joined_issues: dict[int, str] = {}
-        """The numbers of the issues that have work on the plan's branch, each with its newest commit."""
+        """The numbers of the issues that have work on the plan's branch, in the order in which they joined,
+        each with its newest commit.
+        """
         self.shared_objects_folder = self._clone.path / "objects"
         """The clone's folder of git objects, which the working tree borrows."""
         self.set_aside_location = ""
