@@ -37,6 +37,7 @@ from bot.runner.question import post_question
 from bot.runner.result import AttemptResult
 from bot.runner.siblings import SiblingsUnavailable
 from bot.system.tasks import cancel_and_wait
+from bot.vocabulary import IssueRef
 
 COST_REPORT_GRACE_SECONDS = 20
 """How long an agent that gave its issue back may take to exit and report its cost.
@@ -221,6 +222,7 @@ class Attempt:
         """Prepare the workspace, and return the files in which a merge left conflicts."""
         branch = workspace.branch
         conflicts = await workspace.prepare()
+        await self._check_joint_pull_not_rejected(workspace)
         if workspace.set_aside_location:
             detail = (
                 f"Unpublished work on {self.job.item} is kept in {workspace.set_aside_location}"
@@ -232,6 +234,17 @@ class Attempt:
                 failure="", output="", broke_off=False, text_digest="", misses_edit=False
             )
         return conflicts
+
+    async def _check_joint_pull_not_rejected(self, workspace: Workspace) -> None:
+        """Raise PullClosed if a person has closed the plan's pull request since the bot saw it open.
+
+        The workspace is then on the next round's branch, which must wait for that person's answer.
+        """
+        number = self.job.joint.pull_request if self.job.joint else None
+        if number and await self._parts.pulls.was_closed_unmerged(
+            IssueRef(workspace.ref.repo, number)
+        ):
+            raise PullClosed("the pull request of its plan was closed meanwhile")
 
     def _update_saved_state(self, **fields: Any) -> None:
         self._files.save_attempt(replace(self._files.read_saved_attempt(), **fields))

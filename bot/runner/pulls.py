@@ -180,6 +180,11 @@ class PullRequestClient:
             f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
         )
 
+    async def was_closed_unmerged(self, pull: IssueRef) -> bool:
+        call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
+        shown = parse_if_present(await self.github.send(call), _PullResponse, str(pull))
+        return shown is not None and shown.state == "closed" and not shown.merged_at
+
     async def read_description(self, pull: IssueRef) -> str:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
         return (

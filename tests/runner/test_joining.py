@@ -10,6 +10,7 @@ from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import TOGETHER
+from bot.features.runs.service import handlers
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
@@ -19,7 +20,7 @@ from bot.runner.folder import Folder
 from bot.runner.git.clone import Clone
 from bot.runner.git.push_errors import PullClosed
 from bot.runner.git.workspaces import Workspaces
-from bot.runner.pulls import PullRequest
+from bot.runner.pulls import PullRequest, PullRequestClient
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
@@ -229,6 +230,56 @@ async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_pl
     assert tested.read_text().splitlines()[2:] == ["issue-1.txt issue-2.txt"]
     assert get_pull(machine.lab, first) == get_pull(machine.lab, second)
     assert len(list_subjects(machine.lab, first)) == 2
+
+
+async def test_two_machines_that_push_one_after_the_other_keep_both_sections(
+    machine, tmp_path, monkeypatch
+):
+    issues = [machine.lab.open("api", title) for title in ("A table", "An index", "A view")]
+    await plan_together(machine, *issues)
+    await finish(machine, await machine.claim_issue(OWN_FILE))
+    folder, parts = Folder(tmp_path / "other"), machine.parts
+    workspaces = Workspaces(folder.work_folder, parts.pulls, parts.environment)
+    other = replace(machine, parts=replace(parts, folder=folder, workspaces=workspaces))
+    read, write = PullRequestClient.read_description, PullRequestClient.write_description
+    is_stalled, may_write = asyncio.Event(), asyncio.Event()
+    reads_meanwhile = []
+
+    async def stall_first_write(*arguments):
+        if not is_stalled.is_set():
+            is_stalled.set()
+            await may_write.wait()
+        await write(*arguments)
+
+    async def release_after_two_reads(*arguments):
+        description = await read(*arguments)
+        if is_stalled.is_set():
+            reads_meanwhile.append(description)
+        if len(reads_meanwhile) == 2:
+            may_write.set()
+        return description
+
+    monkeypatch.setattr(PullRequestClient, "write_description", stall_first_write)
+    monkeypatch.setattr(PullRequestClient, "read_description", release_after_two_reads)
+    with folder.reserve_runner_name("other"):
+        slow = asyncio.create_task(finish(machine, await machine.claim_issue(OWN_FILE)))
+        await machine.lab.until(lambda: is_stalled.is_set() or slow.done())
+        await finish(machine, await other.claim_issue(OWN_FILE, slot=2))
+        await slow
+    assert get_pull(machine.lab, issues[0]).body.count("Closes #") == 3
+
+
+async def test_no_agent_starts_if_the_joint_pull_request_is_closed_right_after_the_claim(
+    machine, monkeypatch
+):
+    monkeypatch.setattr(handlers, "find_closed_pull", lambda *_: None)  # The bot has not read it.
+    await plan_two_issues(machine)
+    opened = await finish(machine, await machine.claim_issue(OWN_FILE))
+    began = machine.lab.folder / "began"
+    attempt = await machine.claim_issue(f"touch {began}; {OWN_FILE}")
+    machine.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), opened.pull_request))
+    assert (await finish(machine, attempt)).ending is AttemptEnding.STOPPED
+    assert not began.exists()
 
 
 @pytest.mark.long

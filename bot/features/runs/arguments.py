@@ -170,6 +170,8 @@ class Joint(Struct, frozen=True, kw_only=True):
     """The plan's name, or empty if this repository's readers may not know of the plan."""
     title: str = ""
     """The plan's title, or empty if this repository's readers may not know of the plan."""
+    pull_request: int | None = None
+    """The number of the shared pull request that is open as far as the bot has read, if there is one."""
 
 
 class Job(Struct, frozen=True, kw_only=True):

@@ -102,6 +102,13 @@ def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | Non
     return min(pulls_in_repo, default=None)
 
 
+def find_open_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
+    """Return the joint run's pull request in ``repo`` that is open as far as ecos has read, if any."""
+    members = list_run_members(plan, state).values()
+    pulls = (member.pull for member in members if _is_member_in_progress(member, state))
+    return max((pull for pull in pulls if pull and pull.repo == repo), default=None)
+
+
 def map_needed_repositories(plan: IssueId, state: State) -> defaultdict[RepoId, set[RepoId]]:
     """Return the dependency graph between the repositories of the joint run of ``plan``.
 

@@ -448,3 +448,15 @@ def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(
         TopologicalSorter(map_needs()).prepare()
         crew.check_board()
     assert not any(map(crew.is_open, blockers))
+
+
+def test_no_attempt_begins_while_ecos_has_not_read_that_the_joint_pull_request_was_closed():
+    crew, _, _ = start_chain(polls=True)
+    pull = crew.join(crew.job())
+    crew.settle()
+    closed = parse_issue_name(pull)
+    crew.act(acts.CloseIssue("anna", closed.repo, closed.number))
+    assert crew.state.items[crew.id(pull)].is_open_pull, "ecos has not polled yet"
+    answer = crew.next()
+    assert answer.job is None
+    assert f"{pull} was just closed" in answer.message

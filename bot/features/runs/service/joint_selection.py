@@ -2,11 +2,13 @@
 
 from functools import cached_property
 
+from msgspec.structs import replace
+
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import build_joint_branch_name
 from bot.features.runs.joint_facts import TogetherChosen
-from bot.features.runs.joint_rules import Wait, find_joint_wait_reason
+from bot.features.runs.joint_rules import Wait, find_joint_wait_reason, find_open_pull
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.fold.facts import apply_fact
@@ -70,10 +72,13 @@ def build_preview_state(caller: Caller, params: types.Next) -> State:
 
 def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint:
     """Describe the joint run of ``plan`` for a job, with only what the readers of ``issue`` may know."""
-    branch = build_joint_branch_name(plan)
+    pull = find_open_pull(plan, issue.repo, caller.state)
+    joint = types.Joint(
+        branch=build_joint_branch_name(plan), pull_request=pull.number if pull else None
+    )
     plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:
-        return types.Joint(branch=branch)
+        return joint
     title = caller.get_stored_text(plan_snapshot.title) or ""
-    return types.Joint(branch=branch, plan=str(caller.format_item_name(plan)), title=title)
+    return replace(joint, plan=str(caller.format_item_name(plan)), title=title)

@@ -39,6 +39,12 @@ async def fetch_pull_branch(caller: Caller, pull: IssueId, *, must_be_open: bool
     return branch
 
 
+async def was_closed_unmerged(caller: Caller, pull: IssueId) -> bool:
+    """Return whether GitHub says that ``pull`` was closed without a merge."""
+    github_pull = await fetch_pull_from_github(caller.access.github.send, pull, caller.state)
+    return github_pull is not None and github_pull.state == "closed" and not github_pull.merged_at
+
+
 def _needs_conflict_polling(caller: Caller, pull: IssueId) -> bool:
     """Return whether ``pull`` comes from one of the caller's agent runs and does not need a repair yet."""
     state = caller.state

@@ -19,6 +19,7 @@ from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BeatCalled, StartCalled
+from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.runs.rules import (
     decide_attempt_start,
@@ -32,8 +33,16 @@ from bot.features.runs.service.issue_text import (
     hash_stored_issue_text,
     is_text_trusted,
 )
-from bot.features.runs.service.joint_selection import build_preview_state, describe_joint_run
-from bot.features.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch
+from bot.features.runs.service.joint_selection import (
+    JointRunLookup,
+    build_preview_state,
+    describe_joint_run,
+)
+from bot.features.runs.service.pull_lookups import (
+    ConflictPoller,
+    fetch_pull_branch,
+    was_closed_unmerged,
+)
 from bot.features.runs.service.requesting import validate_joint_run
 from bot.features.runs.service.units import compute_remaining, convert_limits_to_settings
 from bot.features.runs.texts import render_question
@@ -63,8 +72,8 @@ from bot.vocabulary import Duration, Index, Instant, IssueId, Language
 from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
 
 MAX_DEPENDENCIES_PER_JOB = 20
-REPAIR_RETRY_DELAY = Duration(30_000)
-"""How long a repair is skipped after GitHub did not return its pull request."""
+START_RETRY_DELAY = Duration(30_000)
+"""How long an issue is skipped after GitHub did not show its pull request as open."""
 
 
 def get_item_language(caller: Caller, item: IssueId) -> Language:
@@ -100,8 +109,8 @@ class AttemptStarter:
         """For each profile, the limits of the runner that asked for work last. The log has only those of the
         last start.
         """
-        self._postponed_repairs: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
-        """For each profile and issue, until when the issue's repair is skipped, and why."""
+        self._postponed_starts: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
+        """For each profile and issue, until when the issue is skipped, and why."""
 
     def _build_selector(
         self, caller: Caller, params: types.Next, *, is_preview: bool = False
@@ -228,8 +237,8 @@ class AttemptStarter:
         may_find_work_soon = is_looking_for_work and (
             is_catching_up or bool(self.conflict_poller.find_next_poll_time(caller))
         )
-        if is_looking_for_work and (postponed_repairs := self._map_postponed_repairs(caller)):
-            message = f"{message} {min(postponed_repairs.values())}, so its repair waits."
+        if is_looking_for_work and (postponed_starts := self._map_postponed_starts(caller)):
+            message = f"{message} {min(postponed_starts.values())}"
             may_find_work_soon = True
         if is_looking_for_work and (
             changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
@@ -248,23 +257,23 @@ class AttemptStarter:
             waiting=_list_waiting_repositories(caller, params.runner),
         )
 
-    def _map_postponed_repairs(self, caller: Caller) -> dict[IssueId, str]:
-        """Return the issues whose repair the caller's profile skips for now, each with the reason."""
+    def _map_postponed_starts(self, caller: Caller) -> dict[IssueId, str]:
+        """Return the issues that the caller's profile skips for now, each with the reason."""
         now = caller.ports.now()
         profile = caller.holder.agent
-        self._postponed_repairs = {
-            key: entry for key, entry in self._postponed_repairs.items() if now < entry[0]
+        self._postponed_starts = {
+            key: entry for key, entry in self._postponed_starts.items() if now < entry[0]
         }
         return {
             item: reason
-            for (name, item), (_, reason) in self._postponed_repairs.items()
+            for (name, item), (_, reason) in self._postponed_starts.items()
             if name == profile
         }
 
     def _list_postponed_issues(self, caller: Caller) -> set[IssueId]:
-        """Return the issues to skip for now, since their repair is postponed or ecos has not read their last change."""
+        """Return the issues to skip for now, since their start is postponed or ecos has not read their last change."""
         return {
-            *self._map_postponed_repairs(caller),
+            *self._map_postponed_starts(caller),
             *self.issue_changes.list_issues_with_unread_changes(caller),
         }
 
@@ -274,17 +283,24 @@ class AttemptStarter:
         """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
 
         If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
-        result is None, so that other work goes on.
+        result is None, so that other work goes on. So is an issue whose joint pull request was just closed.
         """
+        if pull is None and (closed_pull := await _find_just_closed_joint_pull(caller, item)):
+            name = caller.format_item_name(closed_pull)
+            self._postpone_start(caller, item, f"{name} was just closed, so its plan waits.")
+            return None
         try:
             branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
             return await self._describe_job(caller, item, pull, branch)
         except Outage as outage:
             if pull is None:
                 raise
-            until = Instant(caller.ports.now() + REPAIR_RETRY_DELAY)
-            self._postponed_repairs[caller.holder.agent, item] = until, str(outage)
+            self._postpone_start(caller, item, f"{outage}, so its repair waits.")
             return None
+
+    def _postpone_start(self, caller: Caller, item: IssueId, reason: str) -> None:
+        until = Instant(caller.ports.now() + START_RETRY_DELAY)
+        self._postponed_starts[caller.holder.agent, item] = until, reason
 
     def _find_slot_booking(self, caller: Caller) -> Booking | None:
         """Return the attempt that is running in the caller's slot, or None."""
@@ -517,6 +533,13 @@ class AttemptStarter:
                 job = _add_attempt_to_job(caller, state, prepared_job, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
+
+
+async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId | None:
+    """Return the pull request that ``item`` would join, if it was closed unmerged and ecos has yet to read that."""
+    plan = JointRunLookup(caller.build_work_model()).find_plan(item)
+    pull = find_open_pull(plan, item.repo, caller.state) if plan else None
+    return pull if pull and await was_closed_unmerged(caller, pull) else None
 
 
 def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
