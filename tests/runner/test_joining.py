@@ -364,7 +364,7 @@ async def test_push_that_arrives_after_the_merge_is_repeated_on_a_new_plan_branc
         run_git_command(origin.bare, "update-ref", "refs/heads/main", merged_tip)
         return PullRequest(3, "merged")
 
-    origin.newest = find_pull
+    origin.find_branch_pull = find_pull
     await publish_workspace(await prepare_joint(origin, 2), {"second.txt": "2"})
     assert origin.files("ecos/plan-9-2") == ["a.txt", "first.txt", "second.txt"]
 

@@ -81,12 +81,12 @@ class FakeGitOrigin:
     def token(self):
         return TOKEN
 
-    async def remote(self, repo):
+    async def fetch_repository(self, repo):
         return msgspec.convert(
             {"id": 7, "clone_url": self.url, "default_branch": "main"}, RemoteRepository
         )
 
-    async def newest(self, repo, branch):
+    async def find_branch_pull(self, repo, branch):
         return self.pulls.get(branch)
 
     def runner(self) -> Workspaces:
