@@ -16,7 +16,7 @@ from benchmarks.harness import machine
 from benchmarks.harness.process import Process, free_port, python
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
-from benchmarks.inputs import plans, sandbox
+from benchmarks.inputs import sandbox, year_of_work
 from bot.config.folder import get_events_path
 from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
@@ -26,7 +26,7 @@ from bot.messaging.events.store import EventStore
 from bot.system.clock import wall_clock
 from bot.system.garbage_collector import pause_garbage_collector
 
-MASTER = f"/masters/{sandbox.SPEAKER}/{plans.REPOSITORIES[0]}/1"
+MASTER = f"/masters/{sandbox.SPEAKER}/{year_of_work.REPOSITORIES[0]}/1"
 PAGES = {
     "overview": "/",
     "master issue": MASTER,
@@ -104,11 +104,14 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
 
     Before adoption GitHub lacks the master issues. So the proposal is never written, and is rendered after each change.
     """
-    served = (*plans.REPOSITORIES, "--plans") if adopted else plans.REPOSITORIES
-    there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES, plans=adopted)
+    served = (*year_of_work.REPOSITORIES, "--plans") if adopted else year_of_work.REPOSITORIES
+    there = sandbox.found(sandbox.private_key(), empty=year_of_work.REPOSITORIES, plans=adopted)
     port, api = free_port(), free_port()
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
-        folder, masters = Path(name), [f"{sandbox.SPEAKER}/{one}#1" for one in plans.REPOSITORIES]
+        folder, masters = (
+            Path(name),
+            [f"{sandbox.SPEAKER}/{one}#1" for one in year_of_work.REPOSITORIES],
+        )
         (folder / "key").write_text(there.key, "ascii")
         (folder / "ecosystem.yml").write_text(
             json.dumps(
@@ -128,7 +131,7 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
         }
         settings = read_settings(environment)
         with pause_garbage_collector():
-            plans.write(settings.ledger_path, there, size.items)
+            year_of_work.write_ledger(settings.ledger_path, there, size.items)
         with (
             LedgerReader(settings.ledger_path) as log,
             closing(EventStore(get_events_path(folder), log)) as events,
@@ -136,7 +139,8 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
             events.find_resume_index()
             events.add_records((), log.get_head().index)  # the bot need not publish the past year
         cookies = Cookies(derive_cookie_key(settings), wall_clock, secure=False)
-        owner = f"{cookies.get_cookie_name('user')}={cookies.build_session_value(plans.owner_of(there), 'visit')}"
+        session = cookies.build_session_value(year_of_work.get_owner(there), "visit")
+        owner = f"{cookies.get_cookie_name('user')}={session}"
         with (
             Process(python("sandbox", api, folder / "key", *served), core=machine.LOAD_CORE),
             Process(python("dashboard"), environment) as bot,

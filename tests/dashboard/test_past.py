@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from benchmarks.inputs import plans, sandbox
+from benchmarks.inputs import sandbox, year_of_work
 from bot.dashboard import past_states
 from bot.dashboard.replay import replay_plan_state
 from bot.errors import Outage, UserMistake
@@ -19,8 +19,8 @@ from tests.features.claims.harness import AgentHarness
 def test_log_replay_in_a_subprocess_gives_the_same_state_and_enforces_its_limits(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
-    plans.write(tmp_path / "ledger", there, 2_000)
+    there = sandbox.found(sandbox.private_key(), empty=year_of_work.REPOSITORIES)
+    year_of_work.write_ledger(tmp_path / "ledger", there, 2_000)
     master, other, *_ = (IssueId(repo, 1) for repo in there.world.store.repositories)
     monkeypatch.setattr(past_states, "MAX_ENTRIES_IN_THREAD", 0)
     earlier = past_states.PastStates(build_dashboard_parts(AgentHarness()))

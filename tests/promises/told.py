@@ -1,7 +1,7 @@
 """Describes the links and the maintained sections in a ledger, as lines that can be read and compared.
 
-Run as a script, it prints them: ``python tests/promises/told.py LEDGER``. It may use only what the release
-``8268549`` has too, since that release wrote the files in ``ledgers/`` with it.
+Run as a script, it prints them: ``python tests/promises/told.py LEDGER``. Each release wrote its files in
+``ledgers/`` with its own version of this script, so the format of the lines must not change.
 """
 
 import sys

@@ -14,12 +14,11 @@ from typing import Any
 import msgspec
 import pytest
 
-from bot.api import attributed_text
+from bot.api import attributed_text, comments
 from bot.api.arguments import Arguments
 from bot.errors import UserMistake
 from bot.features.approvals import facts as approval_facts
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools import context
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import PREVIEW
 from bot.features.sessions.tools import view
@@ -309,7 +308,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
                 () if at else real(item, at, state)
             ),
         ),
-        (context._ContextCollector, "_editors", _no_editors),
+        (comments, "_fetch_editors", _no_editors),
     ),
     "an edit leaves the approval": (
         (facts, "record_description_edit", lambda *_: None),
