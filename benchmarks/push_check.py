@@ -36,10 +36,10 @@ class LocalPulls:
 
     origin: RemoteRepository
 
-    async def remote(self, _repo: RepoName) -> RemoteRepository:
+    async def fetch_repository(self, _repo: RepoName) -> RemoteRepository:
         return self.origin
 
-    async def newest(self, _repo: RepoName, _branch: str) -> None:
+    async def find_branch_pull(self, _repo: RepoName, _branch: str) -> None:
         return None
 
     def token(self) -> str:

@@ -25,8 +25,8 @@ async def test_follower_receives_leaders_report_of_stale_repositories():
         relay = FreshnessRelay(lambda: replica, group)
         peers = SimpleNamespace(
             me=SimpleNamespace(replica=name),
-            serve=lambda topic, handler: served.update({(name, topic): handler}),
-            ask=lambda to, topic, body: served[to, topic](None, body),
+            register_request_handler=lambda topic, handler: served.update({(name, topic): handler}),
+            send_request=lambda to, topic, body: served[to, topic](None, body),
         )
         group.join(SimpleNamespace(leader="first", peers=peers))
         return relay

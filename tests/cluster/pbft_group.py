@@ -44,14 +44,14 @@ class End:
     heard: MessageHandler = lambda *_: None
     lost: Callable[[ReplicaId], None] = lambda _: None
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         asyncio.get_running_loop().call_soon(self._deliver, to, body)
         return True
 
-    def hear(self, topic: str, handler: MessageHandler) -> None:
+    def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
         self.heard = handler
 
-    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+    def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self.lost = handler
 
     def _deliver(self, to: ReplicaId, body: bytes) -> None:

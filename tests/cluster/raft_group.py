@@ -63,15 +63,15 @@ class FakePeers:
             if self._wire.are_connected(self._node, to)
         ]
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         self._wire.largest = max(self._wire.largest, len(body))
         asyncio.get_running_loop().call_soon(self._deliver, to_node_id(to), body)
         return True
 
-    def hear(self, topic: str, handler: MessageHandler) -> None:
+    def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
         self.heard = handler
 
-    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+    def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self.lost = handler
 
     def _deliver(self, to: NodeId, body: bytes) -> None:

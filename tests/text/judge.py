@@ -181,8 +181,10 @@ def main(paths: list[str]) -> None:
     for group, texts in groups.items():
         correct_count, parsed_count, labelled_count = count_typed_links(texts)
         print(
-            f"{group:12} {len(texts):5} texts   precision {correct_count / max(1, parsed_count):.3f} ({parsed_count - correct_count} wrong)   "
-            f"recall {correct_count / max(1, labelled_count):.3f} ({labelled_count - correct_count} of {labelled_count} lost)"
+            f"{group:12} {len(texts):5} texts   "
+            f"precision {correct_count / max(1, parsed_count):.3f} ({parsed_count - correct_count} wrong)   "
+            f"recall {correct_count / max(1, labelled_count):.3f} "
+            f"({labelled_count - correct_count} of {labelled_count} lost)"
         )
 
 

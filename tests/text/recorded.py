@@ -163,7 +163,8 @@ def main() -> None:
     print(
         f"\nDependencies in {result.texts} recorded texts ({result.judged} references judged):\n"
         f"precision {result.precision:.3f} ({result.found - result.right} of {result.found} wrong)   "
-        f"recall {result.recall:.3f} ({result.true - result.right} of {result.true} lost, {result.guessed} of them guessed)"
+        f"recall {result.recall:.3f} "
+        f"({result.true - result.right} of {result.true} lost, {result.guessed} of them guessed)"
     )
     for reference in result.unjudged:
         print(f"Counted as wrong until {LABELS_FILE.name} has a label:", *reference)

@@ -74,20 +74,38 @@ Spoil = Callable[[Bodies], object]
     [
         (lambda g: g.update({APP_PATH: 401}), "wrong  GitHub: GitHub answered 401"),
         (lambda g: g[APP_PATH]["permissions"].pop("issues"), "wrong  permission issues: none, and write is needed"),
-        (lambda g: g[APP_PATH]["permissions"].update(issues="read"), "wrong  permission issues: read, and write is needed"),
+        (
+            lambda g: g[APP_PATH]["permissions"].update(issues="read"),
+            "wrong  permission issues: read, and write is needed",
+        ),
         (lambda g: g[APP_PATH].update(events=["issues"]), "wrong  event issue_comment: not subscribed"),
         (lambda g: g.update({WEBHOOK_CONFIG_PATH: 404}), "warn   webhook: cannot be checked: GitHub answered 404"),
         (lambda g: g[WEBHOOK_CONFIG_PATH].pop("url"), "wrong  webhook: has no address"),
-        (lambda g: g[WEBHOOK_CONFIG_PATH].update(url="https://ecos.example/"), "wrong  webhook: goes to https://ecos.example/, where"),
+        (
+            lambda g: g[WEBHOOK_CONFIG_PATH].update(url="https://ecos.example/"),
+            "wrong  webhook: goes to https://ecos.example/, where",
+        ),
         (lambda g: g[WEBHOOK_CONFIG_PATH].update(content_type="form"), "wrong  webhook, content type: form"),
         (lambda g: g[WEBHOOK_CONFIG_PATH].update(url="http://ecos.example/webhooks"), "skip   webhook, certificate"),
-        (lambda g: g[WEBHOOK_CONFIG_PATH].update(insecure_ssl="1"), "warn   webhook, certificate: GitHub does not check it"),
+        (
+            lambda g: g[WEBHOOK_CONFIG_PATH].update(insecure_ssl="1"),
+            "warn   webhook, certificate: GitHub does not check it",
+        ),
         (lambda g: g.update({INSTALLATIONS_PATH: []}), "wrong  installations: none"),
         (lambda g: g.update({INSTALLATIONS_PATH: 502}), "warn   installations: cannot be checked"),
-        (lambda g: g[INSTALLATIONS_PATH][0].update(suspended_at="2026-01-01"), "warn   installation gerivdb: suspended"),
-        (lambda g: g[INSTALLATIONS_PATH][0]["account"].update(login="octo"), "warn   installation octo: the policy does"),
+        (
+            lambda g: g[INSTALLATIONS_PATH][0].update(suspended_at="2026-01-01"),
+            "warn   installation gerivdb: suspended",
+        ),
+        (
+            lambda g: g[INSTALLATIONS_PATH][0]["account"].update(login="octo"),
+            "warn   installation octo: the policy does",
+        ),
         (lambda g: g[INSTALLATIONS_PATH][0].update(permissions={}), "wrong  installation gerivdb: has not accepted"),
-        (lambda g: g[RATE_LIMIT_PATH]["resources"]["core"].update(remaining=9), "warn   rate limit of gerivdb: 9 of 5000"),
+        (
+            lambda g: g[RATE_LIMIT_PATH]["resources"]["core"].update(remaining=9),
+            "warn   rate limit of gerivdb: 9 of 5000",
+        ),
         (lambda g: g.update({RATE_LIMIT_PATH: 404}), "warn   rate limit of gerivdb: cannot be checked"),
     ],
 )  # fmt: skip

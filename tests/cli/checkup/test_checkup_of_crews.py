@@ -82,7 +82,9 @@ def test_doctor_reports_whether_real_interpreter_has_crewai() -> None:
 
 def test_supported_crewai_version_range_matches_pyproject() -> None:
     package = tomllib.loads((Path(__file__).parents[3] / "pyproject.toml").read_text("utf-8"))
-    spelled = f"crewai>={'.'.join(map(str, MIN_CREWAI_VERSION))},<{'.'.join(map(str, FIRST_UNSUPPORTED_CREWAI_VERSION))}"
+    lowest = ".".join(map(str, MIN_CREWAI_VERSION))
+    first_unsupported = ".".join(map(str, FIRST_UNSUPPORTED_CREWAI_VERSION))
+    spelled = f"crewai>={lowest},<{first_unsupported}"
     assert spelled in package["project"]["optional-dependencies"]["crew"]
 
 

@@ -92,7 +92,8 @@ async def served(life: LiveSandbox, **variables: str) -> set[str]:
         await wait_until_bot_idle(life, replica)
         state = replica.bot.state
     return {
-        f"{strip_octo_prefix(str(get_issue_ref(state, link.source)))} {link.relation} {strip_octo_prefix(str(get_issue_ref(state, link.target)))}"
+        f"{strip_octo_prefix(str(get_issue_ref(state, link.source)))} {link.relation} "
+        f"{strip_octo_prefix(str(get_issue_ref(state, link.target)))}"
         for link, record in state.links.items()
         if record.is_confirmed
     }

@@ -175,7 +175,7 @@ def test_repair_command_does_not_lift_an_exhausted_time_limit(run):
     assert (run.next().job, run.need) == (None, "minutes")
     run.says("anna", PULL, "/ecos repair please")
     assert (run.next().job, run.need) == (None, "minutes")
-    assert run.said(PULL)[-1].startswith("The repair waits")
+    assert run.list_reply_texts(PULL)[-1].startswith("The repair waits")
     run.says("anna", run.issue, "Yes")
     assert run.repair()
 

@@ -62,7 +62,7 @@ class Liar(Process):
             if m.hash_request(old_request) in self._member.recently_executed or dice.chance(0.02):
                 self._slip_in(old_request)
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         node, messages = self._group.nodes[to], m.decode(body, list[m.Message])
         body = m.encode([each for one in messages for each in self._changed(node, one)])
         if any(isinstance(one, m.PrePrepare) for one in messages):

@@ -84,13 +84,13 @@ class Process(Program):
         if fault := self.engine.get_status().fault:
             self._group.checker.fail("no member stops", f"{self.name}: {fault}")
 
-    def hear(self, topic: str, handler: MessageHandler) -> None:
+    def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
         self._heard = handler
 
-    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+    def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._lost = handler
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         voted = False
         if self.honest and body != self._last and not self.ended:
             self._last, voted = body, self._group.checker.sent(self.host, body)
