@@ -1,4 +1,4 @@
-"""Helpers that ``test_packaging.py`` shares with other tests."""
+"""Builds the project's wheel without a network."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""Helpers that ``test_tidy.py`` shares with other tests."""
+"""Lists the project's own text files, for the tests that check all of them."""
 
 import os
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Helpers that ``test_limits.py`` shares with other tests."""
+"""Raw HTTP requests and sockets for testing the limits of the server."""
 
 import json
 import socket

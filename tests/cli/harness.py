@@ -1,4 +1,4 @@
-"""Helpers that ``test_reading.py`` shares with other tests."""
+"""Damages a ledger with an SQL statement."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_schema.py`` shares with other tests."""
+"""Loads the JSON schemas of the configuration files from ``docs/``."""
 
 import json
 from pathlib import Path

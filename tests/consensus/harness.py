@@ -1,4 +1,4 @@
-"""Helpers that ``test_quorum_cases.py`` shares with other tests."""
+"""Parses a short notation for changes of a Raft group's membership."""
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind

@@ -1,4 +1,4 @@
-"""Helpers that ``test_processes.py`` shares with other tests."""
+"""Lists the child processes of a process."""
 
 import os
 from pathlib import Path

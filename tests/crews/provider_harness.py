@@ -1,4 +1,4 @@
-"""Helpers that ``test_provider.py`` shares with other tests."""
+"""Makes a fake model provider reply differently to the matcher and to the reviewer."""
 
 from collections.abc import Callable
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_browser.py`` shares with other tests."""
+"""Finds Chromium and the Node modules that the browser tests need."""
 
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""Helpers that ``test_forecast.py`` shares with other tests."""
+"""A plan with weeks of history, from which the dashboard makes a forecast."""
 
 from dataclasses import replace
 

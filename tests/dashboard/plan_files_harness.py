@@ -1,4 +1,4 @@
-"""Helpers that ``test_plan_files.py`` shares with other tests."""
+"""Starts a replica that looks for plan files, and writes such files into a repository."""
 
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits

@@ -1,4 +1,4 @@
-"""Helpers that ``test_web.py`` shares with other tests."""
+"""Opens the stream of live updates of a dashboard page."""
 
 import asyncio
 import re

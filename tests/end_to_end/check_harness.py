@@ -1,4 +1,4 @@
-"""Helpers that ``test_check.py`` shares with other tests."""
+"""A story with a waiting pull request, and the environment that GitHub Actions gives to ``ecos check``."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_mcp.py`` shares with other tests."""
+"""Registers an agent with a running bot, and returns the agent's environment."""
 
 from bot.replica_lifecycle import Running
 from tests.cli.living import LiveSandbox, wait_until_bot_idle

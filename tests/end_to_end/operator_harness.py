@@ -1,4 +1,4 @@
-"""Helpers that ``test_operator.py`` shares with other tests."""
+"""Reads a bot's data folder, and builds a ledger with parked events."""
 
 import asyncio
 from pathlib import Path

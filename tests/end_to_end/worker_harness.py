@@ -1,4 +1,4 @@
-"""Helpers that ``test_worker.py`` shares with other tests."""
+"""Runs ``ecos worker`` as a process."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,4 +1,4 @@
-"""Helpers that ``test_wrong_clock.py`` shares with other tests."""
+"""Runs a replica with a clock that a test can set wrong."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,4 +1,4 @@
-"""Helpers that ``test_listing.py`` shares with other tests."""
+"""A sample comment in the form in which GitHub lists it."""
 
 from typing import Any
 

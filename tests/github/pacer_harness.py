@@ -1,4 +1,4 @@
-"""Helpers that ``test_pacer.py`` shares with other tests."""
+"""Sample calls, and functions that send them through the pacer."""
 
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer

@@ -1,4 +1,4 @@
-"""Helpers that ``test_performer.py`` shares with other tests."""
+"""Builds write tasks and comments, and drives one attempt against the simulated GitHub."""
 
 from collections.abc import Coroutine
 from typing import Any

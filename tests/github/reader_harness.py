@@ -1,4 +1,4 @@
-"""Helpers that ``test_reader.py`` shares with other tests."""
+"""Sample calls of the GitHub reader, each with the path that it requests."""
 
 from bot.github import reader
 from bot.github.comment import build_comment_call

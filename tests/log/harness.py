@@ -1,4 +1,4 @@
-"""Helpers that ``test_ledger.py`` shares with other tests."""
+"""Builds numbered log entries, and commits them to a ledger."""
 
 from bot.log.history import Change, Slot
 from bot.log.ledger import Ledger

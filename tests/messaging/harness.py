@@ -1,4 +1,4 @@
-"""Helpers that ``test_events.py`` shares with other tests."""
+"""Edits and closes issues in a replica harness, so that it publishes events."""
 
 from bot.lab.sandbox import acts
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name

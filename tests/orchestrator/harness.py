@@ -1,4 +1,4 @@
-"""Helpers that ``test_many_wait.py`` shares with other tests."""
+"""Builds large logs and outboxes, and measures work by counting function calls."""
 
 import sys
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""Helpers that ``test_every_action_under_every_fault.py`` shares with other tests."""
+"""The cases for injecting faults into writes: each builds one kind of action, and reads its effect on GitHub."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace

@@ -1,4 +1,4 @@
-"""Helpers that ``test_older_ledgers.py`` shares with other tests."""
+"""Lists the ledgers that released versions left, and provides a data folder for each."""
 
 import tarfile
 from pathlib import Path

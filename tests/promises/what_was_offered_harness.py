@@ -1,4 +1,4 @@
-"""Helpers that ``test_what_was_offered.py`` shares with other tests."""
+"""Renders the metrics that only a member of a group exports."""
 
 from prometheus_client import CollectorRegistry, generate_latest
 

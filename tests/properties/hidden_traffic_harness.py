@@ -1,4 +1,4 @@
-"""Helpers that ``test_hidden_traffic.py`` shares with other tests."""
+"""Generates and plays people's activity in open and hidden repositories."""
 
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,4 +1,4 @@
-"""Helpers that ``test_one_holder.py`` shares with other tests."""
+"""The agents, pauses and error type of the property that an issue has only one holder."""
 
 AGENTS = ("ada", "bob", "toms")
 GAPS = (0, 0, 0, 3, 8, 100, 300)

@@ -1,4 +1,4 @@
-"""Helpers that ``test_rights_of_agents.py`` shares with other tests."""
+"""Generates and plays scenarios that check what an agent may see and do."""
 
 import json
 import re

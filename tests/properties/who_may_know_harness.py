@@ -1,4 +1,4 @@
-"""Helpers that ``test_who_may_know.py`` shares with other tests."""
+"""Builds simulated worlds that differ only in a hidden repository, to check that nothing of it leaks."""
 
 from dataclasses import dataclass, field
 from functools import cache

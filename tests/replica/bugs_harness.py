@@ -1,4 +1,4 @@
-"""Helpers that ``test_bugs.py`` shares with other tests."""
+"""Plants an exception in ecos's code, and lists and retries the events that it parks."""
 
 from collections.abc import Callable
 from typing import Any

@@ -1,4 +1,4 @@
-"""Helpers that ``test_erasing.py`` shares with other tests."""
+"""Lists the texts that are not yet erased from the side table."""
 
 from tests.replica.harness import ReplicaHarness
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_random.py`` shares with other tests."""
+"""The people, items and texts from which random stories are drawn."""
 
 PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")
 PLACES = ("WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20", "ECOYSTEM#236", "Vault#7")

@@ -1,4 +1,4 @@
-"""Helpers that ``test_attempts.py`` shares with other tests."""
+"""Runs tests and ``ecos run`` in a lab with real git, and reads the results of its attempts."""
 
 import asyncio
 import json

@@ -1,4 +1,4 @@
-"""Helpers that ``test_request.py`` shares with other tests."""
+"""A fake standard input that claims to be a terminal."""
 
 import io
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_translate.py`` shares with other tests."""
+"""Translates webhook payloads into inbounds."""
 
 import json
 from itertools import count

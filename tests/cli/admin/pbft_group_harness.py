@@ -1,4 +1,4 @@
-"""Helpers that ``test_pbft_group.py`` shares with other tests."""
+"""Reads the file that configures a member of a PBFT group."""
 
 from pathlib import Path
 

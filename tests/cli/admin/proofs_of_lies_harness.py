@@ -1,4 +1,4 @@
-"""Helpers that ``test_proofs_of_lies.py`` shares with other tests."""
+"""Stores two contradicting votes of a PBFT replica, which prove that it lied."""
 
 from contextlib import closing
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Helpers that ``test_auditor.py`` shares with other tests."""
+"""Reads the requests and the audit failures of a played story."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_token.py`` shares with other tests."""
+"""Provides a fake ``gh`` program."""
 
 from pathlib import Path
 

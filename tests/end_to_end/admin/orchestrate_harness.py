@@ -1,4 +1,4 @@
-"""Helpers that ``test_orchestrate.py`` shares with other tests."""
+"""Runs ``ecos orchestrate`` as a process, and watches its output and its replicas."""
 
 import asyncio
 import os

@@ -1,4 +1,4 @@
-"""Helpers that ``test_setup.py`` shares with other tests."""
+"""Fills in the forms that create a GitHub App, as a browser does."""
 
 import re
 from asyncio.subprocess import Process

@@ -1,4 +1,4 @@
-"""Helpers that ``test_demo.py`` shares with other tests."""
+"""Runs ``ecos demo`` with small stories, and reads its address and its report."""
 
 import json
 import re

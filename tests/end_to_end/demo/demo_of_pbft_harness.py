@@ -1,3 +1,3 @@
-"""Helpers that ``test_demo_of_pbft.py`` shares with other tests."""
+"""The fields that the demo's report has for a PBFT group."""
 
 FIELDS = {"replicas", "lied", "views", "agree", "equal"}

@@ -1,3 +1,3 @@
-"""Helpers that ``test_demo_of_replicas.py`` shares with other tests."""
+"""The fields that the demo's report has for a group of replicas."""
 
 FIELDS = {"replicas", "kills", "agree"}

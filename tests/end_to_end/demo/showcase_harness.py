@@ -1,4 +1,4 @@
-"""Helpers that ``test_showcase.py`` shares with other tests."""
+"""Runs ``ecos demo`` together with an HTTP client that visits its pages."""
 
 import re
 import subprocess

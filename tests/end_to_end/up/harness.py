@@ -1,4 +1,4 @@
-"""Helpers that ``test_first_user.py`` shares with other tests."""
+"""A sample plan for ``ecos up``, and what its user does on GitHub: edit the proposal and merge a pull request."""
 
 import asyncio
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_digest.py`` shares with other tests."""
+"""Adds a stalled dependency, which the weekly digest reports."""
 
 from tests.features.awareness.team import PLAN, Team
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_needs.py`` shares with other tests."""
+"""Builds the ``Audience`` for which the list of what needs the user is computed."""
 
 from bot.orchestrator.say.audience import Audience
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_many_checks.py`` shares with other tests."""
+"""Builds a simulated GitHub with waiting pull requests, and counts the conclusions of their checks."""
 
 from dataclasses import replace
 from functools import cache

@@ -1,4 +1,4 @@
-"""Helpers that ``test_blame.py`` shares with other tests."""
+"""Reads what the brief says about CI, and lists the requests that run a workflow again."""
 
 from bot.features.awareness.ranking import list_signals, render_signal
 from bot.lab.sandbox.journal import Requested

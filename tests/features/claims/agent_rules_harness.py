@@ -1,4 +1,4 @@
-"""Helpers that ``test_agent_rules.py`` shares with other tests."""
+"""Strict rules for agents, and a harness that applies given rules."""
 
 from dataclasses import replace
 from typing import Any

@@ -1,4 +1,4 @@
-"""Helpers that ``test_holds.py`` shares with other tests."""
+"""Renders the lines of the brief, in which questions and blockers of agents appear."""
 
 from bot.features.awareness import ranking
 from bot.orchestrator.say.audience import Audience

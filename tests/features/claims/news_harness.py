@@ -1,4 +1,4 @@
-"""Helpers that ``test_news.py`` shares with other tests."""
+"""Lists the causes of an item's ``ready`` events."""
 
 from bot.messaging.events.reader import EventReader
 from bot.record.clients import Grant

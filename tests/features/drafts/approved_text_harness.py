@@ -1,4 +1,4 @@
-"""Helpers that ``test_approved_text.py`` shares with other tests."""
+"""Finds, edits and approves the proposal of a draft, also while webhooks are faulty."""
 
 from dataclasses import replace
 

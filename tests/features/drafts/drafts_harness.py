@@ -1,4 +1,4 @@
-"""Helpers that ``test_drafts.py`` shares with other tests."""
+"""Starts a harness with a plan or a proposal, and reads proposals, sections and the endings of drafts."""
 
 from bot.features.drafts.facts import DraftEnded, Ending
 from bot.record.payload import Decided

@@ -1,4 +1,4 @@
-"""Helpers that ``test_findings.py`` shares with other tests."""
+"""The commands that ask for and approve a section of findings, and a function that posts them."""
 
 from bot.vocabulary import CommentId
 from tests.replica.harness import ReplicaHarness

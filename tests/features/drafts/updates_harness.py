@@ -1,4 +1,4 @@
-"""Helpers that ``test_updates.py`` shares with other tests."""
+"""Two master issues that refer to each other, and helpers that await and approve their sections of updates."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_joint_runs.py`` shares with other tests."""
+"""Asks ecos to merge the pull requests of a joint run."""
 
 from dataclasses import replace
 

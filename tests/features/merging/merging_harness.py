@@ -1,4 +1,4 @@
-"""Helpers that ``test_merging.py`` shares with other tests."""
+"""Starts a request to merge that waits for checks, and changes the base branch of a pull request."""
 
 from bot.lab.sandbox import acts
 from tests.features.merging.desk import MergeHarness

@@ -1,4 +1,4 @@
-"""Helpers that ``test_pages.py`` shares with other tests."""
+"""Builds the path of a plan's page on the dashboard."""
 
 
 def locate(kind, desk):

@@ -1,4 +1,4 @@
-"""Helpers that ``test_full_issues.py`` shares with other tests."""
+"""Builds a plan with many sub-issues or dependencies, and counts its relations and their calls on GitHub."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_native.py`` shares with other tests."""
+"""Adds, removes and lists GitHub's own sub-issues and dependencies, and the links that mirror them."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_lines.py`` shares with other tests."""
+"""A plan with four issues, for testing the drafts that edit a plan's lines."""
 
 from bot.lab.sandbox import acts
 from tests.features.polling.harness import POLL_ROUND_MS

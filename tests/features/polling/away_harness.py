@@ -1,4 +1,4 @@
-"""Helpers that ``test_away.py`` shares with other tests."""
+"""Makes calls to GitHub fail, as on a laptop without a network."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

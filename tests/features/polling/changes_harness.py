@@ -1,4 +1,4 @@
-"""Helpers that ``test_changes.py`` shares with other tests."""
+"""Two repositories, a command that links their issues, and the link that it makes."""
 
 from bot.vocabulary import RepoName
 

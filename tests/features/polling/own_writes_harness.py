@@ -1,4 +1,4 @@
-"""Helpers that ``test_own_writes.py`` shares with other tests."""
+"""A replica that polls with a user's token, and a scenario in which it does one write of each kind."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_restore.py`` shares with other tests."""
+"""A laptop that loses its data or is restored from a backup, and the plan that it works on."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_rollup.py`` shares with other tests."""
+"""Builds a state from facts, from which a roll-up is rendered."""
 
 from bot.features.rollup.layout import render_roll_up
 from bot.orchestrator.say.audience import Audience

@@ -1,4 +1,4 @@
-"""Helpers that ``test_faults.py`` shares with other tests."""
+"""Reports a runner's check of the base branch to the bot."""
 
 from bot.features.runs import arguments as runs
 from tests.features.runs.run_harness import PROFILE

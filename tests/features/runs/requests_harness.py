@@ -1,4 +1,4 @@
-"""Helpers that ``test_requests.py`` shares with other tests."""
+"""A strict policy under which agents take only issues with a label."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_changed_plans.py`` shares with other tests."""
+"""A plan written as a table of tasks, and the names of the issues that its split creates."""
 
 PLAN = """## Tâches
 

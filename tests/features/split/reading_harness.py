@@ -1,4 +1,4 @@
-"""Helpers that ``test_reading.py`` shares with other tests."""
+"""A harness whose scripted crew asks questions and then proposes the issues of a split."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_shapes_of_plans.py`` shares with other tests."""
+"""Reads the proposed issues and their dependencies from the proposal of a split."""
 
 from bot.features.split import comment
 from tests.features.split.split_harness import HERE

@@ -1,4 +1,4 @@
-"""Helpers that ``test_split.py`` shares with other tests."""
+"""A sample plan, and a harness that requests, edits and approves its split."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_checks.py`` shares with other tests."""
+"""Creates check runs in the simulated GitHub, with a sample annotation and button."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""Helpers that ``test_commits.py`` shares with other tests."""
+"""The name and API path of the repository in which tests make commits."""
 
 from bot.vocabulary import RepoName
 

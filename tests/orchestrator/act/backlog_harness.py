@@ -1,4 +1,4 @@
-"""Helpers that ``test_backlog.py`` shares with other tests."""
+"""Measures ecos's requests against GitHub's rate limits, and how long a reply waits behind a backlog."""
 
 import re
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Helpers that ``test_older_servers.py`` shares with other tests."""
+"""Runs ecos against a GitHub server that lacks an endpoint."""
 
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.orchestrator.sync.import_harness import build_store_with_history

@@ -1,4 +1,4 @@
-"""Helpers that ``test_commit.py`` shares with other tests."""
+"""Counts the decisions that were proposed and are not yet in the log."""
 
 from bot.record import codec
 from bot.record.entry import Proposal

@@ -1,4 +1,4 @@
-"""Helpers that ``test_replay.py`` shares with other tests."""
+"""Summarizes a log and its state in one line, so that two runs can be compared."""
 
 from collections import Counter
 from hashlib import sha256

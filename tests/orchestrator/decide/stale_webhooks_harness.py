@@ -1,4 +1,4 @@
-"""Helpers that ``test_stale_webhooks.py`` shares with other tests."""
+"""Delivers pending webhooks in a chosen order, and counts the reads from GitHub."""
 
 from collections.abc import Callable
 

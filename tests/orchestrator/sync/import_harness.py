@@ -1,4 +1,4 @@
-"""Helpers that ``test_import.py`` shares with other tests."""
+"""Builds a simulated GitHub with issues and comments from before ecos was installed."""
 
 from dataclasses import replace
 from functools import cache

@@ -1,4 +1,4 @@
-"""Helpers that ``test_missed.py`` shares with other tests."""
+"""Loses webhooks, and reads how ecos noticed them and asked for them again."""
 
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.lab.sandbox.journal import Requested

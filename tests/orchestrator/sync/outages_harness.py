@@ -1,4 +1,4 @@
-"""Helpers that ``test_outages.py`` shares with other tests."""
+"""Advances time as if ecos were down."""
 
 from collections.abc import Callable
 

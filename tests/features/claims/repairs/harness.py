@@ -1,4 +1,4 @@
-"""Helpers that ``test_polled.py`` shares with other tests."""
+"""The harness for repairs of pull requests, for a bot that polls instead of getting webhooks."""
 
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.repair_harness import RepairHarness

@@ -1,4 +1,4 @@
-"""Helpers that ``test_references.py`` shares with other tests."""
+"""A sample text that cites academic papers."""
 
 CITING = """\
 ## 📚 Références Académiques

@@ -1,4 +1,4 @@
-"""Helpers that ``test_site_checks.py`` shares with other tests."""
+"""Fetches the pages of the simulated GitHub that show a pull request's checks."""
 
 from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request

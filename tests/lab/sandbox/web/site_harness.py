@@ -1,4 +1,4 @@
-"""Helpers that ``test_site.py`` shares with other tests."""
+"""Sends GET and POST requests to the web pages of the simulated GitHub."""
 
 from urllib.parse import urlencode
 
