@@ -338,7 +338,7 @@ class Bot:
             Roster(calls, access, self.claims.list_released_issues), self.planner
         )
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
-        parts = HandlerParts(
+        parts = [
             calls,
             self.claims,
             self.runs,
@@ -352,9 +352,13 @@ class Bot:
                 self.settings.item_link_base_url,
                 self._build_status_report,
             ),
-        )
+        ]
         self.operations = OperationRunner(
-            parts, access, self._ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
+            HandlerParts(*parts),
+            access,
+            self._ports,
+            self.claims.renew_claims,
+            self.runs.reports.get_fingerprints,
         )
 
     def _connect_clock(self) -> None:

@@ -85,7 +85,13 @@ def _parse_registered_app(response: httpx.Response) -> RegisteredApp:
     app = parse_shape(body, _ConversionResponse, "the new App")
     if urlsplit(app.html_url).scheme not in ("http", "https"):
         raise Outage("GitHub gave the new App no page")
-    optional = (value or "" for value in (app.webhook_secret, app.client_id, app.client_secret))
     return RegisteredApp(
-        app.id, app.name, to_actor(app.owner).login, app.html_url, app.pem, *optional
+        number=app.id,
+        name=app.name,
+        owner=to_actor(app.owner).login,
+        page=app.html_url,
+        key=app.pem,
+        webhook_secret=app.webhook_secret or "",
+        client_id=app.client_id or "",
+        client_secret=app.client_secret or "",
     )

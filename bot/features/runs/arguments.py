@@ -84,7 +84,7 @@ class IsPlan(Arguments, frozen=True):
 
 
 class Inspect(Arguments, frozen=True):
-    """``item``: an issue or a plan."""
+    """Show the open issues of an issue or a plan, and what each lacks before an agent may take it."""
 
     item: Item
     """An issue or a plan."""
@@ -137,19 +137,19 @@ class Together(Arguments, frozen=True):
 
 
 class Next(Arguments, frozen=True, omit_defaults=True):
-    """``profile``: the agent that the terminal acts as. With an agent's token, it is that agent in all operations.
-
-    ``runner``: the same after a restart, and different for each process. ``limits``: those of the profile's file,
-    with the runner's ``slots``. ``lasting``: the seconds without a beat after which the claim expires.
-    """
+    """Claim the next issue for a free slot of a runner."""
 
     profile: ProfileName
+    """The agent that the terminal acts as. With an agent's token, it is that agent in all operations."""
     runner: RunnerName
+    """The runner's name, which is the same after a restart, and different for each process."""
     slot: Annotated[int, Meta(ge=1, le=MAX_SLOTS)] = 1
     plan: Item | None = None
     skills: Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)] = ()
     limits: Limits = Limits()
+    """The limits of the profile's file, with the runner's ``slots``."""
     lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
+    """The seconds without a heartbeat after which the claim expires."""
     wait: Annotated[int, Meta(ge=0, le=MAX_WAIT_SECONDS)] = 0
     issue: Item | None = None
     """The single issue that a person has named, in place of ``plan``."""
@@ -334,14 +334,16 @@ class End(Arguments, frozen=True, omit_defaults=True):
 
 
 class ListSiblings(Arguments, frozen=True):
-    """``issues``: the numbers of those whose work is tested; none for all that have run. ``named``: the profile's."""
+    """List the other repositories that a workspace of ``repository`` needs beside it."""
 
     profile: ProfileName
     repository: Annotated[str, Meta(max_length=200)]
     issues: Annotated[tuple[Annotated[int, Meta(ge=0, le=2**31)], ...], Meta(max_length=2_000)] = ()
+    """The numbers of the issues whose work is tested. Empty means all that have run."""
     named: Annotated[
         tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MAX_NAMED_SIBLINGS)
     ] = ()
+    """The siblings that the profile names."""
 
 
 class Sibling(Struct, frozen=True):
@@ -380,9 +382,10 @@ class EndResult(Struct, frozen=True):
 
 
 class List(Arguments, frozen=True):
-    """``workspaces``: the issues of which the runner wants to know whether they have ended."""
+    """List the runs."""
 
     workspaces: Annotated[tuple[Item, ...], Meta(max_length=2_000)] = ()
+    """The issues of which the runner wants to know whether they have ended."""
 
 
 class RunRow(Struct, frozen=True, kw_only=True):

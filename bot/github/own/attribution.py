@@ -150,9 +150,16 @@ class Attribution:
         seal = find_seal(comment.body or "")
         mark = read_writer_mark(seal.strip_seal() if seal else body, item.repo)
         if mark is not None:
-            times = to_instant(comment.created_at), to_instant(comment.updated_at)
             self.rival_detector.report_sighting(
-                MarkSighting(item, comment.node_id, author, account, *times, mark)
+                MarkSighting(
+                    item=item,
+                    node=comment.node_id,
+                    author=author,
+                    account=account,
+                    created=to_instant(comment.created_at),
+                    updated=to_instant(comment.updated_at),
+                    mark=mark,
+                )
             )
         return {"body": remove_writer_mark(body)}
 

@@ -147,18 +147,18 @@ async def gather_inputs(
         gathered_details.append(lacks if dependencies.webhooks else Lacks(lacks.permissions))
     commands = tuple(lookups.commands)
     awaited = tuple(lookups.list_dependencies())
-    times = dependencies.began(), max(dependencies.now(), state.recorded_at)
     request = GatherRequest(
-        cause,
-        inbound,
-        commands,
-        state,
-        installation,
-        dependencies.salt,
-        app,
-        awaited,
-        lookups.read_keys,
-        *times,
+        cause=cause,
+        inbound=inbound,
+        commands=commands,
+        state=state,
+        own=installation,
+        salt=dependencies.salt,
+        app=app,
+        awaited=awaited,
+        wanted=lookups.read_keys,
+        began=dependencies.began(),
+        now=max(dependencies.now(), state.recorded_at),
     )
     gathered_details += await late_lookups.look_up_late_commands(
         read_texts, lookups.permissions, request, asking

@@ -187,14 +187,15 @@ def build_name_resolver(where: RepositorySnapshot | None, state: State) -> Short
     """
     thread_owner = (where.name if where else get_terminal_repository(state)).owner.casefold()
     owner_logins = list_owner_logins(state) | {thread_owner}
-    tables = (state.names, state.former, state.repositories)
     return ShortNameResolver(
-        state.policy,
-        resolve_settings(state, where).aliases,
-        *tables,
-        owner_logins,
-        thread_owner,
-        where,
+        policy=state.policy,
+        aliases=resolve_settings(state, where).aliases,
+        names=state.names,
+        former=state.former,
+        repositories=state.repositories,
+        owners=owner_logins,
+        near=thread_owner,
+        where=where,
     )
 
 

@@ -64,10 +64,18 @@ def split_block_into_lines(
                 if line_links
                 else ()
             )
-            span = (first + source_shift, last + source_shift)
+            block_kind, depth = kind_and_depth
             lines.append(
                 Line(
-                    *kind_and_depth, *span, starts_inside_link, tuple(pieces), anchors, begins, text
+                    block=block_kind,
+                    depth=depth,
+                    start=first + source_shift,
+                    end=last + source_shift,
+                    inside_link=starts_inside_link,
+                    pieces=tuple(pieces),
+                    anchors=anchors,
+                    begins=begins,
+                    text=text,
                 )
             )
         begin += len(row) + 1

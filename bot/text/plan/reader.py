@@ -513,11 +513,21 @@ class OutlineReader:
             return None
         ancestors = self.open_entries or self.open_headings
         parent_index = ancestors[-1][1] if ancestors else None
-        span = (lines[0].start, lines[-1].end)
         requires = _filter_by_role(MentionRole.REQUIRED, mention_roles)
         blocks = _filter_by_role(MentionRole.BLOCKED, mention_roles)
         self.entries.append(
-            Entry(kind, words, *span, None, mentions, parent_index, (), requires, blocks=blocks)
+            Entry(
+                kind=kind,
+                words=words,
+                start=lines[0].start,
+                end=lines[-1].end,
+                ticked=None,
+                mentions=mentions,
+                under=parent_index,
+                stands=(),
+                requires=requires,
+                blocks=blocks,
+            )
         )
         index = len(self.entries) - 1
         for line in lines:
