@@ -1,12 +1,8 @@
 """Declares the feature that mutes ecos in a thread."""
 
-from bot.features.mute.commands import (
-    COMMAND_HANDLERS,
-    COMMAND_SPECS,
-    LOG_DESCRIPTIONS,
-    MESSAGE_RENDERERS,
-)
+from bot.features.mute.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.mute.facts import FOLDS, MUTED_UNTIL
+from bot.features.mute.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 
 MUTE = Feature(
