@@ -115,7 +115,7 @@ from bot.feature_list import register_features
 
 register_features()
 entries = pickle.loads(Path(sys.argv[1]).read_bytes())
-print(*(one.outcome.name for one in replay_decisions(entries, {}.get)))
+print(*(replayed.outcome.name for replayed in replay_decisions(entries, {}.get)))
 """
 
 

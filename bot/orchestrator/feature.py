@@ -1,7 +1,11 @@
 """Defines ``Feature``, through which a feature plugs its commands, rules, state and workers into the core.
 
-The core treats what a feature registers like its own definitions. Each field has one element for each class
-that it is about. ``bot/feature_list.py`` lists the features.
+The core treats what a feature registers like its own definitions. ``bot/feature_list.py`` lists the features,
+and ``bot/features/mute/`` is a small one to read first.
+
+The fields use these words. An *inbound* is what arrives, such as a webhook or the call of a tool. A rule or a
+command's handler decides it, and returns *facts*, which folds apply to the state, and *actions*, which are writes on
+GitHub. A *message* is the content of a reply, before a renderer turns it into text.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -50,8 +54,8 @@ class Extension(Generic[Row]):
 class Feature:
     """Everything that one feature adds to ecos.
 
-    Each command needs a spec and a handler, each fact a fold and a log description, and each message a
-    renderer.
+    All fields are optional. Each command needs a spec and a handler, each fact a fold and a log description, and
+    each message a renderer.
     """
 
     commands: tuple[CommandSpec[Any], ...] = ()
@@ -81,9 +85,7 @@ class Feature:
     undo_handlers: tuple[UndoHandler, ...] = ()
     """How `/ecos undo` finds and reverts what the feature did at an item."""
     write_kinds: tuple[WriteKind[Any], ...] = ()
-    """How the feature writes on GitHub: a ``WriteKind`` for each of its actions, and for each aspect that it
-    maintains.
-    """
+    """How the feature writes on GitHub: a ``WriteKind`` for each of its actions and maintained aspects."""
     maintained_aspects: tuple[MaintainedAspect, ...] = ()
     """The aspects of items, such as a label or a comment, that the feature keeps up to date."""
     receipt_handlers: tuple[ReceiptHandler[Any], ...] = ()
@@ -109,9 +111,7 @@ class Feature:
 
 
 def register_feature_rows(features: Sequence[Feature]) -> None:
-    """Fill the core's registries with the definitions of ``features``, in place of those that were registered
-    before.
-    """
+    """Fill the core's registries with the definitions of ``features``, replacing those of an earlier call."""
     ALL_KINDS.set_feature_rows(CLASS_BY_KIND)
     FEATURE_TABLE_NAMES.set_feature_rows(
         table.name for feature in features for table in feature.tables

@@ -14,7 +14,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound
@@ -25,12 +25,12 @@ from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.mentions import Mention
-from bot.text.templates import MessageTemplates
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, Permission
 
 TEXTS = MessageTemplates(__file__)
 WAVES = FeatureTable("waves", IssueId, int)
-"""How often people waved to an item."""
+"""For each item, how often people waved to it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class Wave(Command):
     """The command ``/ecos wave``."""
 
     target: Mention | None = None
-    """The item to greet. None means the item on which the command was written."""
+    """The item to greet. ``None`` means the item on which the command was written."""
 
 
 @kind("waved")
@@ -65,20 +65,31 @@ class WavesShown(Message):
 
 
 def _handle_wave_command(command: Wave, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Record a wave that somebody wrote as a command, and reply with the count."""
     greeted = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(greeted, MistakeNoted):
         return CommandAnswer(greeted)
-    return CommandAnswer(WavesShown(greeted), (Waved(greeted, speaker.provenance),))
+    return CommandAnswer(WavesShown(greeted), facts=(Waved(greeted, speaker.provenance),))
 
 
-def _decide_wave_call(call: Inbound, situation: Situation) -> Decision:
-    if not isinstance(call, WaveCalled):
+def _decide_wave_call(inbound: Inbound, situation: Situation) -> Decision:
+    """Record a wave that came through the tool. A rule sees every inbound, and ignores those of others."""
+    if not isinstance(inbound, WaveCalled):
         return EMPTY_DECISION
-    return Decision((Waved(call.item, call.provenance), OperatorAnswered(())))
+    waved = Waved(inbound.item, inbound.provenance)
+    return Decision(facts=(waved, OperatorAnswered(())))
 
 
 def _count_wave(branch: State, fact: Waved, index: Index, now: Instant) -> None:
-    WAVES.put(branch, fact.item, WAVES.of(branch).get(fact.item, 0) + 1, index)
+    count = WAVES.of(branch).get(fact.item, 0)
+    WAVES.put(branch, fact.item, count + 1, index)
+
+
+def _render_wave_reply(message: WavesShown, audience: Audience) -> Markdown:
+    return TEXTS[audience.language].waves_shown(
+        name=audience.render_item_link(message.item),
+        count=WAVES.of(audience.state).get(message.item, 0),
+    )
 
 
 def _describe_wave(fact: Waved | WaveCalled, log: LogFormatter) -> str:
@@ -93,7 +104,7 @@ WAVE = Feature(
             permission=Permission.WRITE,
             acting=True,
             slots=(ArgumentSlot.TARGET,),
-            build=lambda filled: Wave(filled.target),
+            build=lambda arguments: Wave(arguments.target),
             words=lambda command: format_item_argument(command.target),
             usage="/ecos wave [<item>]",
             examples=("/ecos wave", "/ecos wave WAZAA#29"),
@@ -103,15 +114,7 @@ WAVE = Feature(
     rules=(_decide_wave_call,),
     folds=(Fold(Waved, _count_wave),),
     tables=(WAVES,),
-    message_renderers=(
-        MessageRenderer(
-            WavesShown,
-            lambda message, audience: TEXTS[audience.language].waves_shown(
-                name=audience.render_item_link(message.item),
-                count=WAVES.of(audience.state).get(message.item, 0),
-            ),
-        ),
-    ),
+    message_renderers=(MessageRenderer(WavesShown, _render_wave_reply),),
     log_descriptions=(
         LogDescription(Waved, _describe_wave),
         LogDescription(WaveCalled, _describe_wave),

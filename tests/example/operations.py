@@ -15,20 +15,23 @@ class Wave(Arguments, frozen=True):
     item: Item
 
 
-class Waves(Outcome):
+class WaveResult(Outcome):
+    """The answer of the ``wave`` tool."""
+
     waves: int
+    """How often people have waved to the item, including this call."""
 
 
-def _build_handler(parts: HandlerParts) -> Handler[Wave, Waves]:
+def _build_handler(parts: HandlerParts) -> Handler[Wave, WaveResult]:
+    """Build the tool's handler. It imports here, since the command line loads this file without the bot."""
     from bot.api.calls import Calls
 
     from .feature import WAVES, WaveCalled
 
-    async def wave(caller: "Caller", arguments: Wave) -> Waves:
+    async def handle_wave(caller: "Caller", arguments: Wave) -> WaveResult:
         item = caller.resolve_workable_item(arguments.item)
-        await parts[Calls].submit_and_await_decision(
-            WaveCalled(item, await caller.fetch_provenance(item.repo))
-        )
+        provenance = await caller.fetch_provenance(item.repo)
+        await parts[Calls].submit_and_await_decision(WaveCalled(item, provenance))
         waves = WAVES.of(caller.state)[item]
         return {
             "ok": True,
@@ -36,7 +39,7 @@ def _build_handler(parts: HandlerParts) -> Handler[Wave, Waves]:
             "waves": waves,
         }
 
-    return wave
+    return handle_wave
 
 
-WAVE = Tool("work.wave", Wave, Waves, _build_handler, title="Wave")
+WAVE = Tool("work.wave", Wave, WaveResult, _build_handler, title="Wave")

@@ -59,34 +59,40 @@ COMMAND_SPECS = (
 
 
 def _handle_mute_command(command: Mute, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Mute the thread in which the command was written."""
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
     # Count from GitHub's time of the command, since the local clock may be wrong now and corrected later.
     until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
     muted = ThreadMuted(speaker.origin.item, speaker.provenance, until)
-    return CommandAnswer(MuteConfirmed(until), (muted,), in_silence=True)
+    return CommandAnswer(MuteConfirmed(until), facts=(muted,), in_silence=True)
 
 
 def _handle_unmute_command(
     command: Unmute, speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
+    """End the mute of the thread in which the command was written, if it has one."""
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
     item = speaker.origin.item
     was_muted = get_silence_end(item, situation.known) > situation.now
     facts = (ThreadUnmuted(item, speaker.provenance),) if was_muted else ()
-    return CommandAnswer(UnmuteConfirmed(was_muted), facts, in_silence=True)
+    return CommandAnswer(UnmuteConfirmed(news=was_muted), facts=facts, in_silence=True)
 
 
+_THIS_THREAD = (None,)
+"""Among the items of a ``CommandSubject``, ``None`` stands for the thread of the command."""
+
+# By its subject, a command that ecos reads late is skipped if it has expired, or a later command did the opposite.
 COMMAND_HANDLERS = (
     CommandHandler(
         Mute,
         _handle_mute_command,
-        subject=lambda command: CommandSubject((None,), matter="mute", lasts=command.duration),
+        subject=lambda command: CommandSubject(_THIS_THREAD, matter="mute", lasts=command.duration),
     ),
     CommandHandler(
         Unmute,
         _handle_unmute_command,
-        subject=lambda _: CommandSubject((None,), matter="mute", undoes=True),
+        subject=lambda _: CommandSubject(_THIS_THREAD, matter="mute", undoes=True),
     ),
 )

@@ -14,7 +14,7 @@ MUTED_UNTIL = FeatureTable("muted", IssueId, Instant)
 
 @kind("thread-muted")
 class ThreadMuted(SilenceChanged):
-    """ecos writes nothing in the thread of ``item`` before ``until``."""
+    """The fact that somebody muted the thread of ``item``: ecos writes nothing there before ``until``."""
 
     provenance: Provenance
     until: Instant = FOREVER
@@ -22,7 +22,7 @@ class ThreadMuted(SilenceChanged):
 
 @kind("thread-unmuted")
 class ThreadUnmuted(SilenceChanged):
-    """Somebody ended the mute of the thread of ``item``."""
+    """The fact that somebody ended the mute of the thread of ``item``."""
 
     provenance: Provenance
 

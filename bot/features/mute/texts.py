@@ -1,7 +1,7 @@
 """What ecos says about mutes: the replies to the commands, and the descriptions for `ecos why`."""
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
-from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import (
     LogDescription,
     LogFormatter,
@@ -11,8 +11,10 @@ from bot.orchestrator.say.log_text import (
 from bot.orchestrator.say.wording import format_end_time
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.text.templates import MessageTemplates
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import FOREVER, Instant
+
+TEXTS = MessageTemplates(__file__)
 
 
 @kind("mute-confirmed")
@@ -27,22 +29,20 @@ class UnmuteConfirmed(Message):
     """The reply to ``/ecos unmute``."""
 
     news: bool = True
-    """False if the thread was not muted."""
+    """Whether the thread was muted before the command."""
 
 
-TEXTS = MessageTemplates(__file__)
+def _render_mute_reply(message: MuteConfirmed, audience: Audience) -> Markdown:
+    return TEXTS[audience.language].mute_confirmed(until=format_end_time(message.until))
+
+
+def _render_unmute_reply(message: UnmuteConfirmed, audience: Audience) -> Markdown:
+    return TEXTS[audience.language].unmute_confirmed(was_muted=message.news)
+
 
 MESSAGE_RENDERERS = (
-    MessageRenderer(
-        MuteConfirmed,
-        lambda message, audience: TEXTS[audience.language].mute_confirmed(
-            until=format_end_time(message.until)
-        ),
-    ),
-    MessageRenderer(
-        UnmuteConfirmed,
-        lambda message, audience: TEXTS[audience.language].unmute_confirmed(news=message.news),
-    ),
+    MessageRenderer(MuteConfirmed, _render_mute_reply),
+    MessageRenderer(UnmuteConfirmed, _render_unmute_reply),
 )
 
 
