@@ -354,7 +354,7 @@ class Bot:
             ),
         ]
         self.operations = OperationRunner(
-            HandlerParts(*parts),
+            HandlerParts(parts),
             access,
             self._ports,
             self.claims.renew_claims,

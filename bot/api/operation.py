@@ -4,7 +4,7 @@
 keep this module quick to import.
 """
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
@@ -46,7 +46,7 @@ class Effect(Enum):
 class HandlerParts:
     """The objects of the running bot that handlers use, looked up by their class."""
 
-    def __init__(self, *parts: object) -> None:
+    def __init__(self, parts: Iterable[object]) -> None:
         self._parts = {type(part): part for part in parts}
 
     def __getitem__(self, kind: type[Part]) -> Part:

@@ -83,7 +83,7 @@ class AgentServices:
             Roster(calls, access, self.claims.list_released_issues), TeamPlanner()
         )
         sessions = SessionTools(calls, self.sessions, ReplicaGroup())
-        parts = HandlerParts(calls, self.claims, self.runs, self.staffing, sessions)
+        parts = HandlerParts([calls, self.claims, self.runs, self.staffing, sessions])
         self.runner = OperationRunner(
             parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )
