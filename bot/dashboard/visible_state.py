@@ -106,7 +106,7 @@ def _filter_feature_table(
 
 
 class _FilteredRows(TableView[Key, Value]):
-    """A read-only view of a table that hides some keys. It is a ``Window`` without writes, which makes
+    """A read-only view of a table that hides some keys. It is a ``TableView`` without writes, which makes
     reading faster.
     """
 

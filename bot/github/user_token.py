@@ -2,7 +2,7 @@
 the difference.
 
 The wrapper answers the requests that an App makes about itself. Each owner has a made-up installation, with
-the repositories in which the user may write. ecos has a made-up account, :data:`STAND_IN`.
+the repositories in which the user may write. ecos has a made-up account, :data:`STAND_IN_USER_ID`.
 """
 
 import re

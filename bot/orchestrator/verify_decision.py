@@ -55,7 +55,10 @@ def make_salt_source(proposal: Proposal) -> Callable[[], bytes]:
 
 @dataclass(frozen=True, slots=True)
 class DecisionVerifier:
-    """Checks a decision that another replica proposes, by gathering and deciding again. It implements ``Asking``."""
+    """Checks a decision that another replica proposes, by gathering and deciding again.
+
+    It implements ``GatherSources``.
+    """
 
     context: Context
     around: GatherDependencies

@@ -235,7 +235,7 @@ class PlanOrdering:
 class EntriesRead(Fact):
     """The fact that holds the plan entries that were parsed from ``text``, the description of ``item``.
 
-    It replaces the entries that were known. Its fields are those of ``Entries``.
+    It replaces the entries that were known. Its fields are those of ``PlanEntries``.
     """
 
     item: IssueId

@@ -1,6 +1,6 @@
 """Defines the types of the state, which consists of frozen records in persistent maps.
 
-So a copy costs nothing, and an old state never changes. The docstrings give the invariants. Only ``evolve``
+So a copy costs nothing, and an old state never changes. The docstrings give the invariants. Only ``fold_entry``
 and its folds make a new state from an old one.
 """
 

@@ -1,6 +1,6 @@
 """Defines the records of pending work, and of what ecos has written on GitHub.
 
-They are frozen, and only ``evolve`` and its folds make them. A stored time in the future was written by a
+They are frozen, and only ``fold_entry`` and its folds make them. A stored time in the future was written by a
 wrong clock: it does not count as recent, and nothing waits for it.
 """
 

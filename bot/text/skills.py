@@ -23,7 +23,7 @@ _PRIORITY_BY_WORD = {word: level for level, words in enumerate(_PRIORITY_WORDS) 
 
 
 def read_priority(labels: Iterable[str]) -> int:
-    """Return the most urgent priority that ``labels`` give, from 0 (most urgent) to 3, or ``USUAL_PRIORITY``
+    """Return the most urgent priority that ``labels`` give, from 0 (most urgent) to 3, or ``DEFAULT_PRIORITY``
     if they give none.
 
     It understands labels such as ``P1``, ``priority: high`` and ``low-priority``.

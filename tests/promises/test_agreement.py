@@ -1,4 +1,4 @@
-"""The contract of ``Agreement``, tested on a single replica, and on the leader and a follower of Raft and
+"""The contract of ``ConsensusLog``, tested on a single replica, and on the leader and a follower of Raft and
 etcd groups.
 """
 

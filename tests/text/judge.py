@@ -56,7 +56,7 @@ def keep_typed_links(links: frozenset[str]) -> frozenset[str]:
 def load_labelled_texts(path: Path) -> Iterator[LabelledText]:
     """Yield the labelled texts of a YAML file, except those whose labels are marked as debatable.
 
-    Raises ``OSError``, ``NotText``, or other errors if the file has the wrong structure.
+    Raises ``OSError``, ``NotTextError``, or other errors if the file has the wrong structure.
     """
     text = read_text(path)
     try:

@@ -20,7 +20,7 @@ report too.
 def fetch_bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
     """Fetch what only the running bot knows: its delays, its limits, and what GitHub refused.
 
-    The result is :data:`STOPPED` if the bot does not run, and empty for an older bot that has no report.
+    The result is :data:`STOPPED_BOT_REPORT` if the bot does not run, and empty for an older bot that has no report.
     """
     try:
         return send_operator_request(environment, {"report": True}, REPORT_TIMEOUT_SECONDS)

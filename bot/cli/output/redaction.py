@@ -24,7 +24,7 @@ _SECRET_PATTERN = re.compile(
     r"|(?<=\b[Bb]earer )[\w.~+/=-]+",
     re.DOTALL,
 )
-"""Matches text that looks like a secret. It matches more than ``Secrets`` does, since a false match here
+"""Matches text that looks like a secret. It matches more than ``SecretScanner`` does, since a false match here
 stops no work.
 """
 _MIN_SECRET_LENGTH = 4

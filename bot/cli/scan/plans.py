@@ -108,7 +108,7 @@ class PlanReader:
         return self._response_cache[key]
 
     async def _prepare_repository(self, name: RepoName) -> ImportEntryWriter | None:
-        """Return the ``Entries`` that log the items of the repository ``name``, or None if GitHub does not show it.
+        """Return the writer that logs the items of the repository ``name``, or None if GitHub does not show it.
 
         The first call for a repository installs it and reads its configuration files.
         """

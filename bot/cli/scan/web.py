@@ -38,7 +38,7 @@ LOOPBACK = "127.0.0.1"
 
 @dataclass(frozen=True, slots=True)
 class _LedgerOnlyParts(BotParts):
-    """The dashboard's ``Parts`` when no bot runs: only the state and the ledger, which are all that these
+    """The dashboard's ``BotParts`` when no bot runs: only the state and the ledger, which are all that these
     pages need.
     """
 

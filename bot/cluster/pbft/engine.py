@@ -1,4 +1,4 @@
-"""Implements ``Agreement`` for a replica or the executor of a PBFT group."""
+"""Implements ``ConsensusLog`` for a replica or the executor of a PBFT group."""
 
 from collections.abc import AsyncIterator, Callable, Sequence
 
@@ -22,7 +22,7 @@ CLOSE_TIMEOUT_SECONDS = 2.0
 class PbftEngine:
     """The replicated log of a PBFT group, for a replica or for the executor.
 
-    ``Agreement`` says what the methods promise. In addition, an append may raise ``Disputed``. Only the
+    ``ConsensusLog`` says what the methods promise. In addition, an append may raise ``Disputed``. Only the
     executor can claim a term. The caller closes ``history`` and ``peers``.
     """
 

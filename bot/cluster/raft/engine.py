@@ -1,4 +1,4 @@
-"""Implements ``Engine`` for a member of a Raft group.
+"""Implements ``ConsensusEngine`` for a member of a Raft group.
 
 The module ``runner`` does the work, and the protocol itself is in ``bot/consensus/raft/``.
 """
@@ -31,7 +31,7 @@ MAX_CONFIRM_ROUNDS = 4
 class RaftEngine:
     """The replicated log of a Raft group, as one member uses it.
 
-    ``Engine`` says what the methods promise. The caller closes ``history`` and ``peers`` after it has closed
+    ``ConsensusEngine`` says what the methods promise. The caller closes ``history`` and ``peers`` after it has closed
     the engine.
     """
 

@@ -112,8 +112,8 @@ class MissedWebhookSweeper:
     async def _try_to_recover(self, attempt: DeliveryAttempt, tries: int) -> bool:
         """Pass a missing delivery to the endpoint, and return whether it should be checked again later.
 
-        Returns False if there is nothing to do: the delivery is in the log, ecos ignores it, or ``CatchUp``
-        gets it.
+        Returns False if there is nothing to do: the delivery is in the log, ecos ignores it, or
+        ``MissedWebhookFetcher`` gets it.
         """
         cause = make_webhook_cause(self._replica.app_id, attempt.delivery)
         if self._replica.is_accounted_for(cause) or cause in self._replica.state.missed:

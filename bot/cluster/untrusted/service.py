@@ -75,7 +75,7 @@ class _DecisionsOnlyLog:
 class PbftService:
     """Builds and runs the mesh, the engine and the checks of a PBFT member, and answers questions about the group.
 
-    It implements ``Lag``: ``starting`` is true until the member has caught up with the group after its start,
+    It implements ``LaggingMember``: ``starting`` is true until the member has caught up with the group after its start,
     and until then an executor does not act. The constructor raises Misconfigured. The caller closes
     ``engine`` and ``listening``.
     """

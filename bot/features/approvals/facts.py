@@ -25,7 +25,10 @@ class TextEdited(Fact):
     by: Actor
     at: Instant
     comment: Instant = DESCRIPTION_PLACEHOLDER_TIME
-    """When the edited comment was created, which identifies it, or ``DESCRIPTION`` for the item's own text."""
+    """When the edited comment was created, which identifies it.
+
+    For the item's own text it is ``DESCRIPTION_PLACEHOLDER_TIME``.
+    """
 
 
 def _fold_text_approved(branch: State, fact: TextApproved, index: Index, now: Instant) -> None:

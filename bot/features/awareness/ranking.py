@@ -100,7 +100,7 @@ def list_plan_signals(
 def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
     """List the ranked signals that stop work on ``items`` until a person acts, whichever plan the items belong to.
 
-    These are the signals of the rules in ``NEEDS``.
+    These are the signals of the rules in ``BLOCKING_CONCERNS``.
     """
     work = OpenWork(audience)
     return _rank_signals(_run_need_rules({*filter(audience.is_open, items)}, work), work)

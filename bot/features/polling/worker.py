@@ -559,7 +559,7 @@ class Poller(FeatureWorker):
         return len(self._counted_request_times) >= MAX_COUNTED_REQUESTS_PER_HOUR
 
     def _make_import(self, repo: RepoId) -> RepositoryImport:
-        """Return an ``Import`` for ``repo`` that is paced by this poller, through which a poll reaches GitHub
+        """Return a ``RepositoryImport`` for ``repo`` that is paced by this poller, through which a poll reaches GitHub
         and the log.
         """
         return RepositoryImport(

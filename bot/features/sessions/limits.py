@@ -18,7 +18,7 @@ def is_ending_soon(session: Session, now: Instant) -> bool:
 def find_nearly_reached_limits(session: Session, used_size_share: float = 0.0) -> dict[str, int]:
     """Return the limits of an open session that need a warning, each with the percentage that is used.
 
-    ``used_size_share`` is the used share of the size limit, as in ``Contents``.
+    ``used_size_share`` is the used share of the size limit, as in ``SessionContents``.
     """
     if session.closed is not None:
         return {}

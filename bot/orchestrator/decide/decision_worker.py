@@ -98,7 +98,10 @@ class SurveyBarrier(Protocol):
 
 @dataclass(slots=True)
 class _CauseInProgress:
-    """The retry counters and cached responses of one cause while it is being decided. It implements ``Asking``."""
+    """The retry counters and cached responses of one cause while it is being decided.
+
+    It implements ``GatherSources``.
+    """
 
     context: Context
     cause: str

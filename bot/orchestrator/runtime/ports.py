@@ -56,7 +56,7 @@ class Ports:
     as_user: bool = False
     """Whether ``github`` has a user's token."""
     attributed: Callable[[bytes], bytes] = lambda payload: payload
-    """Rewrites the payload of a webhook in the way in which ``Attributed`` rewrites an answer of GitHub."""
+    """Rewrites the payload of a webhook in the way in which ``AttributingGitHub`` rewrites an answer of GitHub."""
     pages: str = "https://github.com"
     """The base URL of GitHub's web pages."""
     lookout: RivalDetector = field(default_factory=RivalDetector)

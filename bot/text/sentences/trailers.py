@@ -66,7 +66,7 @@ class Trailer:
     none: bool
     """Whether the value says that there is nothing to wait for."""
     vague: bool
-    """Whether the label may mean something other than blockers: see :data:`bot.text.phrases.VAGUE`.
+    """Whether the label may mean something other than blockers: see :data:`bot.text.phrases.VAGUE_LABELS`.
 
     In a collapsed section, which often has somebody's release notes, every label is vague.
     """

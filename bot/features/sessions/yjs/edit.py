@@ -16,7 +16,10 @@ from bot.record.session import Erasure
 from bot.vocabulary import Instant
 
 SPLIT_AFTER_CHARACTERS = 12_000
-"""The characters after which an update is split. Twice as many, at 4 bytes each, are within gossip's ``ITEM_LIMIT``."""
+"""The characters after which an update is split.
+
+Twice as many, at 4 bytes each, are within ``MAX_GOSSIP_ITEM_BYTES``.
+"""
 
 
 @dataclass(frozen=True, slots=True, order=True)

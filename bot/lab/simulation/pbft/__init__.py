@@ -1,1 +1,1 @@
-"""The ``Pbft`` engine of production under faults and with replicas that lie. Start with ``run.py``."""
+"""The ``PbftEngine`` of production under faults and with replicas that lie. Start with ``run.py``."""
