@@ -40,7 +40,7 @@ class _RoleCallBudget:
         self._refused_at: dict[str, Instant] = {}
 
     def is_limited(self, login: str) -> bool:
-        """Tell whether a call for ``login`` would be refused, or ``Access`` still remembers that one was."""
+        """Tell whether a call for ``login`` would be refused, or ``RepositoryAccess`` still remembers that one was."""
         return (
             self._is_exhausted(login)
             or self._parts.now() - self._refused_at.get(login, -RETRY_DELAY_MS) < RETRY_DELAY_MS

@@ -18,7 +18,7 @@ from bot.record.entry import Proposal
 
 @dataclass(frozen=True, slots=True)
 class HashKeys:
-    """Implements ``Keys`` for the members 0 to ``size``.
+    """Implements ``SigningKeys`` for the members 0 to ``size``.
 
     Cheap signatures: a keyed hash. Each process can sign only with its own key.
     """
