@@ -78,7 +78,7 @@ async def test_no_sibling_repositories_are_fetched_if_the_bot_lacks_the_operatio
 
 
 async def copy_own_repository(origin):
-    remote = await origin.remote(None)
+    remote = await origin.fetch_repository(None)
     clone = origin.runner().get_clone(remote)
     return Copy("api", clone, await clone.fetch_tip(remote, "ecos/plan-deleted"))
 

@@ -2,8 +2,6 @@
 
 from functools import cached_property
 
-from msgspec.structs import replace
-
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import build_joint_branch_name
@@ -73,12 +71,12 @@ def build_preview_state(caller: Caller, params: types.Next) -> State:
 def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint:
     """Describe the joint run of ``plan`` for a job, with only what the readers of ``issue`` may know."""
     pull = find_open_pull(plan, issue.repo, caller.state)
-    joint = types.Joint(
-        branch=build_joint_branch_name(plan), pull_request=pull.number if pull else None
-    )
+    number = pull.number if pull else None
+    branch = build_joint_branch_name(plan)
     plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:
-        return joint
+        return types.Joint(branch=branch, pull_request=number)
     title = caller.get_stored_text(plan_snapshot.title) or ""
-    return replace(joint, plan=str(caller.format_item_name(plan)), title=title)
+    name = str(caller.format_item_name(plan))
+    return types.Joint(branch=branch, plan=name, title=title, pull_request=number)
