@@ -38,7 +38,7 @@ class BotConnection:
     async def call(
         self, operation: Operation[Params, Result], params: Params, token: str = ""
     ) -> Result:
-        """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``Caller.call`` does."""
+        """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``RpcCaller.call`` does."""
         try:
             result = await self._send(operation, params, token)
         except Outage as outage:
