@@ -1,4 +1,4 @@
-"""Each-choice coverage: `make test` runs only enough parameter combinations of a test to use every value."""
+"""Selects the cases of a parametrized test that `make test` runs: named ones, or enough to use every value."""
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Sequence
@@ -6,6 +6,13 @@ from itertools import groupby
 from random import Random
 
 import pytest
+
+
+def mark_long_except(values: Iterable[object], *quick: object) -> list[object]:
+    """Return ``values`` as the cases of one parameter, all marked as long except those in ``quick``."""
+    cases = list(values)
+    assert all(value in cases for value in quick), "a quick case is not among the values"
+    return [case if case in quick else pytest.param(case, marks=pytest.mark.long) for case in cases]
 
 
 def select_covering_indexes(combinations: Sequence[Collection[Hashable]], times: int) -> set[int]:

@@ -97,6 +97,7 @@ async def test_webhook_gets_503_and_bot_stops_after_ledger_is_deleted(
         assert (ready.status_code, ready.json()["checks"]["tasks"]["ok"]) == (503, False)
 
 
+@pytest.mark.long
 async def test_slow_snapshot_delays_next_snapshot_but_not_the_shutdown_snapshot(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -25,7 +25,6 @@ class Keyboard(io.StringIO):
         return True
 
 
-@pytest.mark.long
 @pytest.mark.anyio
 async def test_first_merge_command_offers_to_enable_merging_and_merges_after_consent(
     tmp_path, monkeypatch, capfd

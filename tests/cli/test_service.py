@@ -74,6 +74,7 @@ async def test_status_shows_github_error_and_next_retry_time(tmp_path: Path) -> 
     assert "GitHub answered 502 when asked for comments; tried again at 20" in wait["why"]
 
 
+@pytest.mark.long
 async def test_status_and_doctor_report_that_app_has_no_installation(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         life.world.store = replace(
@@ -89,6 +90,7 @@ async def test_status_and_doctor_report_that_app_has_no_installation(tmp_path: P
     assert code == 1
 
 
+@pytest.mark.long
 async def test_status_reports_installations_as_unknown_while_listing_them_fails(
     tmp_path: Path,
 ) -> None:
@@ -115,6 +117,7 @@ async def test_status_reports_that_no_owner_in_the_policy_installed_the_app(tmp_
     assert "the App is installed for none of the policy's owners (octo)" in told["unserved"]
 
 
+@pytest.mark.long
 async def test_status_names_suspended_installation_as_reason_for_waiting_work(
     tmp_path: Path,
 ) -> None:
@@ -136,6 +139,7 @@ async def test_status_names_suspended_installation_as_reason_for_waiting_work(
     assert [wait["why"] for wait in told["waits"]] == ["gerivdb is suspended on GitHub"]
 
 
+@pytest.mark.long
 async def test_status_blames_waiting_work_on_stopped_bot(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/issues$", times=FOR_EVER),))
@@ -186,6 +190,7 @@ async def test_metrics_report_waiting_work_its_age_and_github_errors(
     assert 0 < float(lines[oldest]) < float(since[oldest])
 
 
+@pytest.mark.long
 async def test_doctor_warns_about_github_api_sunset_header(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -218,6 +223,7 @@ def test_status_json_gives_reference_and_title_of_items_in_dependency_cycle() ->
     assert {"repo", "number"} < set(circle["path"][0])
 
 
+@pytest.mark.long
 async def test_doctor_clock_check_passes_for_demo_with_simulated_time(tmp_path: Path) -> None:
     """Its story may play in another year, for the bot as for the simulated GitHub."""
     async with demo_run(load_story(SMALL), tmp_path, 0) as audience:

@@ -38,6 +38,7 @@ def on_terminal(folder: Path, *arguments: str, **variables: str) -> str:
     return shown.decode()
 
 
+@pytest.mark.long
 def test_status_shows_the_plans_with_colour_and_links(folder: Path) -> None:
     shown = on_terminal(folder, "status")
 

@@ -101,6 +101,7 @@ def test_browser_does_not_open_invalid_or_git_tracked_dashboard_address(tmp_path
         browser.show_running_dashboard(environment, in_browser=False)
 
 
+@pytest.mark.long
 def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
     harness = start_polling()
     harness.deliver(harness.job())

@@ -315,6 +315,7 @@ def test_etcd_engine_passes_replication_and_failover_scenario(
     run_in_new_group(etcd, story)
 
 
+@pytest.mark.long
 def test_standalone_ledger_can_found_an_etcd_group_whose_copies_run_standalone_again(
     etcd: EtcdCluster, tmp_path: Path
 ) -> None:

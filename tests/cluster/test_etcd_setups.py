@@ -117,6 +117,7 @@ class RecordingLoop(asyncio.SelectorEventLoop):
         return transport, protocol
 
 
+@pytest.mark.long
 def test_interrupted_etcd_call_never_leaks_a_socket(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -9,6 +9,7 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.matching import match_by_similar_words
 from bot.record.draft import DraftEngine
 from bot.text.plain import to_plain_line
+from tests.choice import mark_long_except
 from tests.crews.conftest import CrewHarness
 from tests.crews.gold import LABELLED_PLAN_FILES, load_labelled_plan
 from tests.crews.injections import INJECTIONS
@@ -45,7 +46,7 @@ def inject_texts(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> B
     )
 
 
-@pytest.mark.parametrize("nth", range(0, len(INJECTIONS), PLACES))
+@pytest.mark.parametrize("nth", mark_long_except(range(0, len(INJECTIONS), PLACES), 0))
 def test_prompt_injections_in_the_brief_do_not_steer_the_crew(home: CrewHarness, nth: int) -> None:
     texts = tuple(text for _, text in INJECTIONS[nth : nth + PLACES])
 

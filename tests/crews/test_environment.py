@@ -108,6 +108,7 @@ def test_crew_process_connects_to_its_provider_and_to_no_external_host(
     assert f"('127.0.0.1', {port})" in {where for event, where in heard if "connect" in event}
 
 
+@pytest.mark.long
 def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
     """The check runs in an interpreter where CrewAI is installed beside all dependencies of the bot."""
     code = (

@@ -147,6 +147,7 @@ def reject_parameters(provider: Provider, *parameters: str) -> Behaviour:
     return behaviour
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("refused", [("max_tokens", "temperature"), ("temperature",)])
 def test_model_call_is_retried_without_unsupported_parameters(
     asking: CrewHarness, provider: Provider, refused: tuple[str, ...]

@@ -277,6 +277,7 @@ def test_young_plan_forecasts_a_dependency_chain_at_the_speed_of_its_finished_ch
         assert plan.compute_forecast().p85 == (TODAY + days) * DAY
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["steady", "weekends", "bursts", "follow-ups", "mixed"])
 def test_p85_forecast_is_calibrated_on_generated_short_plans(kind: str) -> None:
     score = short_plans.score_forecasts(short_plans.HABITS[kind], plans=60, seed=1)

@@ -71,6 +71,7 @@ def test_dormant_and_empty_plans_are_collapsed_into_one_summary_line(
     assert "Asleep" in folded
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("act", "place_in_list", "activity"),
     [

@@ -72,7 +72,6 @@ def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(
     assert "tom" in harness.list_reply_texts("FLUENCE#21")[-1]
 
 
-@pytest.mark.long
 def test_operator_signed_in_by_key_can_accept_a_link_suggestion(harness: AgentHarness) -> None:
     assert sign_in_with_key(harness).post(PAGE, pair=PAIR, verdict="duplicate").status_code == 303
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.links()

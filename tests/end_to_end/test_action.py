@@ -119,6 +119,7 @@ async def test_github_action_fails_while_the_pull_request_has_open_dependencies(
     assert "### ecos / dependencies: Waits for WAZAA" in job.summary
 
 
+@pytest.mark.long
 async def test_github_action_fails_for_config_errors_only_if_the_file_changed(
     tmp_path: Path, observer: Observer | None
 ) -> None:

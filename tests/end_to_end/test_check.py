@@ -178,6 +178,7 @@ async def test_check_command_skips_app_only_requests_for_a_doctor_comment(
     assert told == (0, "gerivdb/KIVA#13 waits for nothing.\n", "")
 
 
+@pytest.mark.long
 async def test_check_command_survives_a_transient_github_502(
     tmp_path: Path, observer: Observer | None
 ) -> None:
@@ -211,6 +212,7 @@ async def test_check_command_gives_actionable_errors_for_a_bad_target_or_token(
         assert part in err
 
 
+@pytest.mark.long
 async def test_check_command_with_json_writes_annotations_to_stderr(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path, story=STORY) as life:
         variables = build_token_environment(life) | {"GITHUB_ACTIONS": "true"}

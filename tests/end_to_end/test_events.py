@@ -106,6 +106,7 @@ async def test_event_streams_are_capped_per_token_and_do_not_block_webhooks(
         assert replica.bot.state.links
 
 
+@pytest.mark.long
 async def test_redis_consumer_group_resumes_at_its_position_and_skips_malformed_entries(
     tmp_path: Path, redis_server: RedisServer
 ) -> None:

@@ -197,7 +197,6 @@ async def test_mcp_clients_can_list_and_call_the_tools_over_http_and_stdio(
             assert unknown.value.error.code == -32602
 
 
-@pytest.mark.long
 async def test_stdio_mcp_server_offers_a_restricted_tool_set_inside_an_agent_run() -> None:
     given = {"ECOS_URL": "http://127.0.0.1:1", "ECOS_TOKEN": "ecos_00", "ECOS_CLAIM": "1"}
     async with connect_python_client(given, None) as (listed, _):
@@ -205,6 +204,7 @@ async def test_stdio_mcp_server_offers_a_restricted_tool_set_inside_an_agent_run
     assert names == {"ask", "block", "claim", "context", "discovered", "note"}
 
 
+@pytest.mark.long
 async def test_stdio_mcp_server_survives_bot_restarts_and_requires_a_token(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         async with run_bot_in_sandbox(life) as replica:

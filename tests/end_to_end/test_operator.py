@@ -25,6 +25,7 @@ LINK = ("link", "FLUENCE#20", "--as", "depends-on", "from", "WAZAA#29")
 UNLINK = ("unlink", "FLUENCE#20", "as", "depends-on", "from", "WAZAA#29")
 
 
+@pytest.mark.long
 async def test_cli_link_and_unlink_commands_execute_in_the_running_bot(
     tmp_path: Path, observer: Observer | None
 ) -> None:
@@ -80,7 +81,6 @@ async def test_receive_command_processes_a_payload_file_like_a_github_webhook(
     assert (ignored[0], json.loads(ignored[1])["status"]) == (0, 204)
 
 
-@pytest.mark.long
 async def test_receive_dry_run_reads_from_github_and_writes_nothing(
     tmp_path: Path, observer: Observer | None
 ) -> None:

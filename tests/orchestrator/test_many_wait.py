@@ -182,6 +182,7 @@ ACTIONS: dict[str, Callable[[IssueId], Action]] = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("action", ACTIONS.values(), ids=ACTIONS)
 def test_event_cost_does_not_grow_with_outbox_length(
     action: Callable[[IssueId], Action],
@@ -222,6 +223,7 @@ ANSWERS: dict[str, Callable[[Call], GitHubAnswer | None]] = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("answer", ANSWERS.values(), ids=ANSWERS)
 def test_event_cost_does_not_grow_with_number_of_undecided_events(
     answer: Callable[[Call], GitHubAnswer | None],

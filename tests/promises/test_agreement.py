@@ -189,6 +189,7 @@ def test_entries_and_batch_at_size_limit_are_accepted(play: Callable[[Story], An
     play(story)
 
 
+@pytest.mark.long
 def test_append_raises_overloaded_when_too_many_proposals_are_pending(
     play: Callable[[Story], Any],
 ) -> None:
@@ -203,6 +204,7 @@ def test_append_raises_overloaded_when_too_many_proposals_are_pending(
     play(story)
 
 
+@pytest.mark.long
 def test_tail_yields_every_entry_once_in_order_from_requested_index(
     play: Callable[[Story], Any],
 ) -> None:
@@ -220,6 +222,7 @@ def test_tail_yields_every_entry_once_in_order_from_requested_index(
     play(story)
 
 
+@pytest.mark.long
 def test_tail_reads_entries_that_are_no_longer_in_the_memory_buffer(
     play: Callable[[Story], Any],
 ) -> None:

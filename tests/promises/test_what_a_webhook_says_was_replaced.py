@@ -14,6 +14,7 @@ from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Language
+from tests.choice import mark_long_except
 from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
 from tests.replica.harness import replace_webhook_body
 from tests.replica.virtual import SimulationSettings
@@ -98,7 +99,7 @@ def test_user_text_is_unchanged_without_racing_edit_even_if_webhook_misreports_o
     assert harness.list_reply_texts(PLAN) == []
 
 
-@pytest.mark.parametrize("field", WRONG)
+@pytest.mark.parametrize("field", mark_long_except(WRONG, "wrong", "absent"))
 def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_body(
     field: str,
 ) -> None:

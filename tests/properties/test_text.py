@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -157,6 +158,7 @@ def test_parsing_the_same_text_twice_gives_equal_results(source: str) -> None:
     assert parse_markdown(source) == parse_markdown(source)
 
 
+@pytest.mark.long
 @given(commands)
 def test_canonical_text_of_a_command_parses_to_the_same_command(command: Command) -> None:
     (placed,) = parse_commands(f"/ecos {format_canonical_command(command)}", GRAMMAR)

@@ -158,6 +158,7 @@ def test_daily_model_budget_renews_after_the_clock_is_set_back() -> None:
     assert len({job.allowance for job in harness.jobs}) == 1
 
 
+@pytest.mark.long
 @RESTARTED
 def test_lost_webhook_is_recovered_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()

@@ -37,8 +37,8 @@ DRAFTING = 1_000
 """From this seed on people have drafts made, and judge them."""
 FLUENCE = parse_issue_name("FLUENCE#20").repo
 FAILED_ONCE = (141, 195, 196, 205)
-DRAFTED = range(DRAFTING, DRAFTING + (3 if not LONG else 60))
-SEEDS = (*range(120 if LONG else 3), *FAILED_ONCE, *DRAFTED)
+DRAFTED = range(DRAFTING, DRAFTING + (60 if LONG else 1))
+SEEDS = (*range(120 if LONG else 1), *FAILED_ONCE, *DRAFTED)
 ACTS = 14
 
 

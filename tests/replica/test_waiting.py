@@ -38,6 +38,7 @@ def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_c
     assert 3.9 < hours(harness)["updates"] <= 4
 
 
+@pytest.mark.long
 def test_wait_metric_ignores_writes_held_back_by_a_mute(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute")
     harness.wait(MINUTE)

@@ -22,7 +22,6 @@ from tests.runner.attempts_harness import (
 )
 
 
-@pytest.mark.long
 @run_test_in_lab
 async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: Lab) -> None:
     title = "-rf $(touch x) ../../y; Fixes #2"
@@ -48,7 +47,6 @@ async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: 
     assert "Writing issue-1.txt" in log
 
 
-@pytest.mark.long
 @run_test_in_lab
 async def test_diff_and_tests_rather_than_agent_exit_code_decide_if_a_pull_request_opens(
     lab: Lab,

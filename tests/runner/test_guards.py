@@ -7,11 +7,13 @@ from pathlib import Path
 import pytest
 
 from bot.features.runs import arguments as runs
+from bot.features.runs.limits import list_running_bookings
 from bot.features.runs.operations import BEAT, LIST, SET
-from bot.lab.runs.lab import PROFILE, USER
+from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.runner import claim
+from bot.runner.attempt import Attempt
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
@@ -33,6 +35,100 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: RunnerMa
     resumed = await machine.claim_issue("true")
     assert "the cost is not known" in (await resumed.run()).detail
     assert resumed.claim.progress.seconds == 0
+
+
+async def test_resumed_attempt_counts_the_time_and_cost_that_only_its_runner_saved(
+    machine: RunnerMachine,
+) -> None:
+    job = (await machine.claim_issue("true")).job
+    files = machine.parts.folder.get_issue_files(job.item)
+    files.save_attempt(
+        replace(files.read_saved_attempt(), token=job.token, stage="judge", seconds=90, dollars=1.5)
+    )
+    resumed = Attempt(machine.parts, 1, job, lambda _: None)
+    assert (resumed.claim.seconds_used, resumed.claim.dollars_spent) == (90, 1.5)
+
+
+async def test_bot_learns_at_once_that_the_agent_started_so_that_a_lost_runner_is_charged(
+    machine: RunnerMachine, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 3_600)
+    attempt = await machine.claim_issue("sleep 600")
+    bot = machine.lab.stage.run.bot
+    running = asyncio.create_task(attempt.run())
+    try:
+        await machine.lab.until(
+            lambda: any(booking.time for booking in list_running_bookings(bot.state))
+        )
+        assert not running.done()
+    finally:
+        await cancel_and_wait(running)
+
+
+async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_one(
+    machine: RunnerMachine, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 0.1)
+
+    async def set_minutes(minutes: float) -> None:
+        await machine.parts.bot.call(SET, runs.Set(PROFILE, limits=runs.Limits(minutes=minutes)))
+
+    await set_minutes(10)
+    attempt = await machine.claim_issue("echo working; sleep 600")
+    progress = attempt.claim.progress
+    running = asyncio.create_task(attempt.run())
+    try:
+        await machine.lab.until(lambda: progress.line or running.done())
+        await set_minutes(20)
+        await attempt.claim.ensure_still_valid()
+        assert progress.most_seconds == pytest.approx(20 * 60, abs=60)
+
+        await set_minutes(0.001)
+        await machine.lab.until(running.done)
+        assert running.result().ending is AttemptEnding.LIMIT
+    finally:
+        await cancel_and_wait(running)
+
+
+async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_back(
+    machine: RunnerMachine, tmp_path: Path
+) -> None:
+    started = tmp_path / "started"
+    machine.configure(command=("sh", "-c", f"echo new > table.txt; touch '{started}'; sleep 600"))
+    runner = AgentRunner(machine.parts, runs.Next(PROFILE, "laptop"))
+    running = asyncio.create_task(runner.run())
+    try:
+        await machine.lab.until(lambda: started.exists() or running.done())
+        runner.stop()
+        await machine.lab.until(running.done)
+    finally:
+        await cancel_and_wait(running)
+    assert list(list_running_bookings(machine.lab.stage.run.bot.state)) == []
+    assert machine.lab.pulls() == {}
+
+    endings = await machine.run_once("test -e table.txt && echo more > index.txt")
+    assert endings == [AttemptEnding.PULL_REQUEST]
+
+
+async def test_agent_gets_the_token_of_its_issue_and_no_command_gets_that_of_the_user(
+    machine: RunnerMachine, tmp_path: Path
+) -> None:
+    agent = f"env > '{tmp_path}/agent'; echo new > table.txt"
+    attempt = await machine.claim_issue(agent, test=f"env > '{tmp_path}/tests'; false")
+    await attempt.run()
+    of_agent, of_tests = ((tmp_path / name).read_text("utf-8") for name in ("agent", "tests"))
+    assert f"ECOS_TOKEN={attempt.job.issue_token}" in of_agent.splitlines()
+    assert TOKEN not in of_agent + of_tests
+    assert "ECOS_DATA_DIR" not in of_agent + of_tests
+
+
+async def test_change_of_a_workflow_file_ends_the_attempt_without_a_push(
+    machine: RunnerMachine,
+) -> None:
+    agent = "mkdir -p .github/workflows; echo 'on: push' > .github/workflows/ci.yml"
+    attempt = await machine.claim_issue(agent)
+    assert (await attempt.run()).ending is AttemptEnding.WORKFLOW_FILES
+    assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
 
 
 async def test_work_that_fails_the_tests_is_not_pushed(machine: RunnerMachine) -> None:

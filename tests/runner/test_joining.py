@@ -94,6 +94,7 @@ async def start_held(machine, agent, slot=1):
     return release
 
 
+@pytest.mark.long
 async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_the_sibling_repo(
     machine,
 ):
@@ -142,6 +143,7 @@ async def test_conflict_on_the_plan_branch_goes_back_to_the_agent_and_uses_no_at
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
 
+@pytest.mark.long
 async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(
     machine, monkeypatch
 ):

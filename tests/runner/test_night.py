@@ -8,6 +8,7 @@ from bot.lab.runs.lab import run_lab, shop
 from bot.lab.runs.night import Night, Size
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 async def test_unattended_run_with_outages_ends_with_green_pull_requests_and_two_questions(
     tmp_path,

@@ -23,7 +23,6 @@ def _ask_for_label(monkeypatch):
     monkeypatch.setattr(machines, "shop", lambda *_, **__: story)
 
 
-@pytest.mark.long
 async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_needs_approval(
     machine, monkeypatch, capsys
 ):

@@ -22,6 +22,7 @@ from bot.state import graph, snapshot
 from bot.state.fold import evolve, facts
 from bot.state.model import STATE_FIELD_NAMES, State
 from bot.vocabulary import Index
+from tests.choice import mark_long_except
 from tests.state.golden_log import STATE_HASHES, golden_log
 from tests.state.logs import LogBuilder, random_logs
 
@@ -87,7 +88,7 @@ def test_snapshot_bytes_do_not_depend_on_insertion_order(log: LogBuilder, dice: 
     assert snapshot.serialize_state(twin) == snapshot.serialize_state(log.state)
 
 
-@pytest.mark.parametrize("seed", ["0", "1", "20261123"])
+@pytest.mark.parametrize("seed", mark_long_except(["0", "1", "20261123"], "1"))
 def test_state_hash_is_independent_of_hash_seed_time_zone_and_locale(seed: str) -> None:
     alien = {
         **os.environ,

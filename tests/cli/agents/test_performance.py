@@ -40,6 +40,7 @@ def test_performance_report_prints_selected_metrics_as_tables(
     ]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("left", "known"),
     [

@@ -108,7 +108,6 @@ async def afar(typed: Typed, replica: Running) -> dict[str, str]:
     return {"ECOS_URL": replica.url, "ECOS_TOKEN": token}
 
 
-@pytest.mark.long
 async def test_session_notes_are_backed_up_and_are_erased_with_their_issue(
     typed: Typed, tmp_path: Path
 ) -> None:

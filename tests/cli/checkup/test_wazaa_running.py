@@ -72,6 +72,7 @@ async def test_architecture_validation_reports_dependency_cycle_between_master_i
     assert await ecos.found() == {"unchecked:circles", "unchecked:jobs"}
 
 
+@pytest.mark.long
 async def test_architecture_validation_reports_single_claim_holder_and_risky_sessions(
     tmp_path: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -75,6 +75,7 @@ def test_simulate_help_lists_simulated_components_and_exit_code(capsys: Captured
         assert what in said
 
 
+@pytest.mark.long
 def test_simulate_reports_planted_election_bug_with_trace_and_reproduction_command(
     monkeypatch: pytest.MonkeyPatch, capsys: Captured
 ) -> None:

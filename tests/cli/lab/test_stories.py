@@ -9,16 +9,19 @@ from tests.data_folders import OWN_DATA
 
 STORIES = sorted(OWN_DATA.glob("stories/*.yml"))
 LONGER = (
-    *("adopt-cannot-be-undone", "bot-activity-hides-signal", "claim-ends-unannounced"),
-    *(
-        "ended-draft-looks-open",
-        "every-key",
-        "moved-links",
-        "renamed-account",
-        "reply-limit",
-        "returning",
-        "sessions",
-    ),
+    "adopt-cannot-be-undone",
+    "bot-activity-hides-signal",
+    "claim-ends-unannounced",
+    "ended-draft-looks-open",
+    "every-key",
+    "moved-links",
+    "relations",
+    "rename",
+    "renamed-account",
+    "reply-limit",
+    "reselect",
+    "returning",
+    "sessions",
 )
 
 

@@ -29,6 +29,7 @@ PLAN = """# Gift cards
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("has_token", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_file(
     run, hub, has_token

@@ -116,6 +116,7 @@ async def test_scan_and_app_find_the_same_links(town: LiveSandbox, run: InProces
     assert collect_confirmed_links(found) == await served(town) == LINKS
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("targets", "token", "fails"),
     [

@@ -41,6 +41,7 @@ def crawl(start: str) -> dict[str, httpx.Response]:
     return pages
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("target", "short"),
     [

@@ -1,5 +1,6 @@
 """How the model client handles each kind of error and of incomplete answer. The fake clock advances only on sleep."""
 
+from base64 import b64encode
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -9,7 +10,7 @@ import pytest
 from bot.crews.llm.errors import PromptTooLong
 from bot.crews.model_client import ModelClient, ModelQuestion, Request, StreamingMode, Unanswered
 from bot.crews.run_budget import RunBudget
-from bot.crews.settings import DEFAULT_SPLIT_BUDGET, ModelSettings
+from bot.crews.settings import DEFAULT_SPLIT_BUDGET, SECRET_PLACEHOLDER, ModelSettings
 from bot.crews.tape import ModelAnswer
 from bot.record.draft import ModelUsage
 from tests.crews.roadmap import AMPLE_ALLOWANCE
@@ -221,3 +222,11 @@ def test_default_split_budget_covers_20_tool_calls_and_4_proposals_at_20_tokens_
 
     assert server.client.spent.calls == len(answers)
     assert server.client.spent.millis < DEFAULT_SPLIT_BUDGET.millis
+
+
+@pytest.mark.parametrize("secret", ["k-e-y", "s3cret", b64encode(b"user:s3cret").decode()])
+def test_key_or_password_that_the_model_repeats_is_removed_from_its_answer(secret: str) -> None:
+    model = ModelSettings("openai/x", "http://user:s3cret@127.0.0.1", key="k-e-y")
+    server = Server([ModelAnswer(f"You sent {secret}", 10, 1)], model)
+
+    assert server.answer() == f"You sent {SECRET_PLACEHOLDER}"

@@ -102,7 +102,6 @@ def test_planner_answers_a_revision_request_and_a_failed_check_with_changes_only
     assert "N2 <<<" not in first
 
 
-@pytest.mark.long
 def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -114,7 +113,6 @@ def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
     assert finished.proposal is not None
 
 
-@pytest.mark.long
 def test_planner_calling_tools_endlessly_is_stopped(
     asking: CrewHarness, provider: Provider
 ) -> None:

@@ -150,6 +150,7 @@ async def test_erase_without_a_running_bot_fails_before_prompting(
     assert "start it with `ecos serve`" in err
 
 
+@pytest.mark.long
 async def test_erase_with_json_writes_the_preview_to_stderr(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         await post_six_comments(life, replica)

@@ -102,7 +102,6 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path / "here")
 
 
-@pytest.mark.long
 async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
     tmp_path: Path,
 ) -> None:

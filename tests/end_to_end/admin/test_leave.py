@@ -101,7 +101,6 @@ def summarize_github_state(life: LiveSandbox) -> dict[str, object]:
     }
 
 
-@pytest.mark.long
 async def test_leave_without_a_tty_lists_bot_artifacts_and_removes_nothing(
     tmp_path: Path, observer: Observer | None
 ) -> None:
@@ -121,7 +120,6 @@ async def test_leave_without_a_tty_lists_bot_artifacts_and_removes_nothing(
     assert err.endswith("then add --yes.\n")
 
 
-@pytest.mark.long
 async def test_leave_removes_bot_artifacts_and_keeps_content_made_or_edited_by_people(
     tmp_path: Path, observer: Observer | None
 ) -> None:

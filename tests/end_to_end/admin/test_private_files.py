@@ -18,7 +18,6 @@ def has_finished_import(life: LiveSandbox) -> bool:
     return bool(state.items) and not (state.imports or state.waiting)
 
 
-@pytest.mark.long
 async def test_files_created_by_the_bot_and_the_cli_have_mode_600_regardless_of_umask(
     tmp_path: Path, observer: Observer | None
 ) -> None:

@@ -187,6 +187,7 @@ def test_demo_reports_a_story_step_made_impossible_by_an_injected_bug(tmp_path: 
     assert ended.returncode == 1
 
 
+@pytest.mark.long
 def test_demo_fails_when_the_sabotage_option_finds_nothing_to_break(tmp_path: Path) -> None:
     story = tmp_path / "quiet.yml"
     story.write_text(
@@ -202,6 +203,7 @@ def test_demo_fails_when_the_sabotage_option_finds_nothing_to_break(tmp_path: Pa
     assert ended.returncode == 1
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("found", "put", "sentence"),
     [
@@ -241,6 +243,7 @@ def test_demo_rejects_an_invalid_story_file_with_the_line_number(
     assert "Traceback" not in ended.stderr
 
 
+@pytest.mark.long
 def test_demo_rejects_a_missing_story_file(tmp_path: Path) -> None:
     ended = run_demo("--once", "--story", tmp_path / "none.yml")
 
@@ -335,6 +338,7 @@ def test_command_suggested_by_the_demo_works_against_the_running_bot() -> None:
     assert printed.endswith("status 'docs#3'"), "some shells read # as a pattern"
 
 
+@pytest.mark.long
 def test_ctrl_c_before_the_demo_audit_exits_with_130_and_no_report() -> None:
     with start_demo("--once", "--json") as process:
         assert process.stderr is not None
@@ -347,6 +351,7 @@ def test_ctrl_c_before_the_demo_audit_exits_with_130_and_no_report() -> None:
     assert "Traceback" not in err
 
 
+@pytest.mark.long
 def test_demo_leaves_no_temporary_files(tmp_path: Path) -> None:
     environment = {**os.environ, "TMPDIR": str(tmp_path)}
     subprocess.run(

@@ -121,6 +121,7 @@ def _cases() -> Iterator[object]:
             yield pytest.param(story, way, id=f"{story.stem}-{way}", marks=pytest.mark.long)
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 @pytest.mark.parametrize(("story", "way"), [*_cases()])
 async def test_polled_demo_story_has_the_same_result_as_with_webhooks(

@@ -14,12 +14,11 @@ from tests.end_to_end.demo.demo_harness import SMALL_STORY, parse_demo_report, r
 from tests.end_to_end.demo.demo_of_replicas_harness import FIELDS
 from tests.end_to_end.process import ecos
 
-LONG = ((5, "first"), (3, "agents"), (3, "ecosystem"))
 
-
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("replicas", "story"),
-    [(3, SMALL_STORY), *(pytest.param(*case, marks=pytest.mark.long) for case in LONG)],
+    [(3, SMALL_STORY), (5, "first"), (3, "agents"), (3, "ecosystem")],
 )
 def test_replicated_demo_loses_and_duplicates_nothing_when_the_leader_is_killed(
     replicas: int, story: str | Path

@@ -52,6 +52,7 @@ def run(*command: str, shell: bool = False) -> "subprocess.CompletedProcess[str]
     )
 
 
+@pytest.mark.long
 def test_sandbox_writes_private_secret_files_reuses_them_and_exits_on_ctrl_c(
     tmp_path: Path,
 ) -> None:
@@ -70,6 +71,7 @@ def test_sandbox_writes_private_secret_files_reuses_them_and_exits_on_ctrl_c(
     assert re.sub(r":\d+", "", again) == re.sub(r":\d+", "", told)
 
 
+@pytest.mark.long
 @pytest.mark.skipif(shutil.which("curl") is None, reason="needs curl")
 def test_curl_command_printed_by_the_sandbox_lists_the_issues(tmp_path: Path) -> None:
     with run_sandbox(tmp_path) as (told, _):
@@ -89,6 +91,7 @@ def test_sandbox_with_git_option_serves_clonable_repositories(tmp_path: Path) ->
     assert (tmp_path / "it/README.md").read_text() == "# WAZAA\n"
 
 
+@pytest.mark.long
 def test_sandbox_reports_a_failed_webhook_delivery(tmp_path: Path) -> None:
     nobody = "http://127.0.0.1:1/webhooks"
     with run_sandbox(tmp_path, "--webhook", nobody) as (told, process):

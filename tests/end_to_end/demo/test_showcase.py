@@ -12,6 +12,7 @@ from tests.end_to_end.demo.demo_harness import run_demo as demo
 from tests.end_to_end.demo.showcase_harness import run_demo
 
 
+@pytest.mark.long
 def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard() -> None:
     with run_demo() as shown:
         plan, gate, draft, dashboard = shown.addresses

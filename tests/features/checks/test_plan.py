@@ -43,6 +43,7 @@ def build_dependency_chain(count: int, *, closed: bool) -> Audience:
     return Audience(state, {TextId("title"): "A title"}.get, "https://github.com", WAZAA)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("closed", [False, True])
 def test_merge_order_reply_has_linear_cost_and_counts_omitted_pull_requests(closed: bool) -> None:
     said: list[str] = []

@@ -68,6 +68,7 @@ def play_step(harness, chance, expected):
 SEEDS = [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 41))]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", SEEDS)
 def test_polling_finds_every_ci_failure_in_a_random_history(seed):
     harness, chance, expected = PollingHarness("anna"), random.Random(seed), {}

@@ -49,6 +49,7 @@ def test_invalid_agent_rule_in_the_policy_is_rejected(wrong: dict[str, Any]) -> 
         build_test_policy(agent_rules=wrong)
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("polls", [False, True])
 @pytest.mark.parametrize("edit", [("Another wish", None), (None, "Delete it all")])
 def test_label_approves_an_outsiders_issue_for_agents_until_the_issue_is_edited(

@@ -13,6 +13,7 @@ from bot.lab.sandbox.direct import Port
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
 from bot.webhooks.translate import Texts, Translated, translate
+from tests.choice import mark_long_except
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
 
@@ -31,8 +32,11 @@ def read_inbox_events(harness: AgentHarness, who: str) -> list[str]:
     return [event.get("status", event["type"]) for event in harness.call(who, Inbox())["events"]]
 
 
-def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(harness: AgentHarness) -> None:
-    tasks = [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 500]
+@pytest.mark.parametrize("rounds", mark_long_except([10, 500], 10))
+def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(
+    harness: AgentHarness, rounds: int
+) -> None:
+    tasks = [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * rounds]
     won, *lost = sorted(map(harness.result, tasks), key=lambda result: not result["ok"])
     harness.settle()
 

@@ -184,7 +184,6 @@ def test_agent_question_survives_an_issue_transfer_and_ends_on_release() -> None
     assert moved in harness.ready()
 
 
-@pytest.mark.long
 def test_question_posted_with_a_user_token_is_answered_only_by_the_users_own_comment() -> None:
     harness = PollingAgentHarness()
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))

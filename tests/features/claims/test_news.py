@@ -16,6 +16,7 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.record.payload import Received
 from bot.vocabulary import Permission
+from tests.choice import mark_long_except
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.news_harness import list_ready_event_causes
 from tests.replica.harness import parse_issue_name
@@ -54,7 +55,12 @@ def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Tas
     return calls
 
 
-@pytest.mark.parametrize("change", ["opened", "unassigned", "unblocked", "released", "expired"])
+@pytest.mark.parametrize(
+    "change",
+    mark_long_except(
+        ["opened", "unassigned", "unblocked", "released", "expired"], "opened", "unblocked"
+    ),
+)
 def test_waiting_next_call_returns_as_soon_as_an_issue_is_ready(
     harness: AgentHarness, change: str
 ) -> None:

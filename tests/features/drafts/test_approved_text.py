@@ -72,6 +72,7 @@ def emptied(body: str) -> str:
     return f"{body[:start]}\n{body[end:]}"
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("spoil", [unmarked, foreign, emptied])
 @pytest.mark.parametrize("judge", [approve_by_reaction, approve_by_command])
 def test_proposal_with_broken_markers_or_empty_text_cannot_be_approved(

@@ -65,6 +65,7 @@ def test_budget_reservation_survives_a_crash_and_a_step_settles_only_its_own_res
     assert [draft.spent for draft in OPEN_DRAFTS.of(harness.state).values()] == [MOST + REAL]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("dies", "named"), [(False, "the model `openai/new`"), (True, "a language model")]
 )

@@ -156,6 +156,7 @@ def test_draft_reporting_missing_work_becomes_stale_once_that_work_is_linked() -
     assert read_theory_section(harness) is None
 
 
+@pytest.mark.long
 def test_deleting_an_unrelated_comment_does_not_trigger_a_redraft() -> None:
     harness = followed()
     for nth in range(3):

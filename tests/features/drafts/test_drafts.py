@@ -21,6 +21,7 @@ from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Received
 from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
+from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.features.drafts.drafts_harness import (
     DOCS,
@@ -416,7 +417,7 @@ def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
     assert "Initech" in str(made.trouble)
 
 
-@pytest.mark.parametrize("fault", WHY)
+@pytest.mark.parametrize("fault", mark_long_except(WHY, CrewFault.ABSENT))
 def test_proposal_explains_each_kind_of_crew_failure(fault: CrewFault) -> None:
     def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
         return (), Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE, "why", fault)

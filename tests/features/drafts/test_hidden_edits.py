@@ -4,8 +4,11 @@ from collections.abc import Callable
 
 import pytest
 
+from bot.features.drafts.proposal_check import find_text_flaw
+from bot.record.message import MistakeKind
 from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import set_section
+from tests.choice import mark_long_except
 from tests.features.drafts.approved_text_harness import (
     PLAN,
     REFUSED,
@@ -46,6 +49,17 @@ HIDING = {
 
 
 @pytest.mark.parametrize("words", HIDING.values(), ids=HIDING)
+def test_text_with_invisible_content_cannot_be_a_draft(words: str) -> None:
+    assert find_text_flaw(words) is MistakeKind.DRAFT_HIDES
+
+
+@pytest.mark.parametrize(
+    "words",
+    mark_long_except(
+        HIDING.values(), HIDING["bidi"], HIDING["comment"], HIDING["a roll-up's mark"]
+    ),
+    ids=HIDING,
+)
 def test_proposal_edited_to_contain_invisible_content_cannot_be_approved(words: str) -> None:
     harness = start_with_proposal()
     comment = find_proposal_comment(harness)

@@ -11,6 +11,7 @@ from bot.record.payload import Decided
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
 from bot.text.section import find_section
+from tests.choice import mark_long_except
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.features.drafts.drafts_harness import DOCS, start_with_plan, start_with_proposal
 from tests.replica.harness import ReplicaHarness
@@ -49,7 +50,7 @@ def acts_of(text: str) -> list[str]:
     return acts
 
 
-@pytest.mark.parametrize("part", range(PARTS))
+@pytest.mark.parametrize("part", mark_long_except(range(PARTS), 0, 1))
 def test_injections_in_issue_titles_and_bodies_stay_inert_text_in_the_draft(part: int) -> None:
     harness = start_with_plan()
     for name, text in INJECTIONS[part::PARTS]:
@@ -63,7 +64,7 @@ def test_injections_in_issue_titles_and_bodies_stay_inert_text_in_the_draft(part
     assert not approved(harness)
 
 
-@pytest.mark.parametrize("part", range(PARTS))
+@pytest.mark.parametrize("part", mark_long_except(range(PARTS), 0, 1))
 def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: int) -> None:
     """It pairs everything with everything, and its answers are what strangers told it to say."""
     texts = [text for _, text in INJECTIONS[part::PARTS]]

@@ -188,6 +188,7 @@ def test_update_is_proposed_exactly_once_despite_a_crash_at_any_point() -> None:
         assert len(wait_for_proposals(harness)) == 1, crash
 
 
+@pytest.mark.long
 def test_real_world_plan_gets_its_update_and_summary_in_french() -> None:
     path = require_outside_data("ecosystem/wazaa-29.md")
     harness = start_with_linked_plans(path.read_text(), language="fr")

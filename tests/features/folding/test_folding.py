@@ -74,6 +74,7 @@ def test_burst_of_identical_commands_minimizes_all_but_the_last_reply() -> None:
     assert folded(asked(harness=harness)) == [True, True, False]
 
 
+@pytest.mark.long
 def test_old_reply_is_minimized_once_after_the_new_reply_despite_a_crash() -> None:
     first, last = (len(asked(*["status"] * count).effects) for count in (1, 2))
     for crash in range(first, last, 1 if LONG else 3):

@@ -5,12 +5,14 @@ from dataclasses import replace
 import pytest
 
 from bot.api.operation import Right, Tool
+from bot.config.policy import compute_policy_hash
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
+from bot.record.payload import PolicyAdopted
 from bot.vocabulary import DAY, Permission
 from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import (
@@ -189,6 +191,16 @@ def test_pending_merge_resumes_after_a_restart_until_cancelled():
     desk.end_status(SECOND, THIRD)
     desk.settle()
     assert desk.list_stages() == ["merged", "cancelled", "cancelled"]
+
+
+def test_turning_merging_off_stops_a_pending_merge():
+    desk = start_waiting()
+    desk.policy = replace(MERGE_ENABLED_POLICY, merge=False)
+    desk.propose(PolicyAdopted(compute_policy_hash(desk.policy), desk.policy), "policy")
+    desk.end_status()
+    desk.settle()
+    assert desk.list_merged() == []
+    assert desk.list_stages() == ["turned-off"] * 3
 
 
 def test_newly_added_dependency_stops_a_pending_merge():

@@ -71,6 +71,7 @@ def approximate_metrics(values: MetricValues) -> Any:
     return pytest.approx(minutes, abs=0.005)
 
 
+@pytest.mark.long
 def test_performance_report_matches_hand_computed_metrics_per_worker_team_and_total(
     story: Story,
 ) -> None:
@@ -164,6 +165,7 @@ def test_report_ignores_a_superseded_decision(story: Story) -> None:
         )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "seed", [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 31))]
 )

@@ -128,6 +128,7 @@ async def test_split_instruction_without_a_model_fails_but_reports_the_written_m
         assert "shop/api#1 has the file's text" in said
 
 
+@pytest.mark.long
 async def test_split_output_explains_ticking_and_names_a_local_file_by_its_path(tmp_path, capfd):
     local = tmp_path / "plan.md"
     local.write_text(PLAN + "- [ ] Buy a certificate (manual)\n")

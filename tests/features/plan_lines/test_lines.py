@@ -57,7 +57,6 @@ def test_auto_tick_checks_the_line_of_a_closed_issue_only_once(polls: bool) -> N
     assert plan.now == "More words.\r\n" + ticked(plan.text, "Write")
 
 
-@pytest.mark.long
 def test_auto_tick_skips_a_manually_unticked_checkbox_and_ends_with_stop() -> None:
     plan = Plan()
     plan.say("docs --tick")
@@ -123,7 +122,6 @@ def test_auto_tick_skips_a_line_that_also_names_an_open_or_unknown_issue(other: 
     assert plan.now == text
 
 
-@pytest.mark.long
 def test_plan_line_saying_solved_by_an_issue_is_ticked_only_after_approval() -> None:
     plan = Plan()
     text = (
@@ -139,7 +137,6 @@ def test_plan_line_saying_solved_by_an_issue_is_ticked_only_after_approval() -> 
     assert plan.now == ticked(text, "One")
 
 
-@pytest.mark.long
 def test_auto_tick_ends_when_its_requester_loses_maintain_permission() -> None:
     plan = Plan()
     plan.say("docs --tick")
@@ -149,7 +146,6 @@ def test_auto_tick_ends_when_its_requester_loses_maintain_permission() -> None:
     assert "no longer has maintain rights" in plan.harness.list_reply_texts(HERE)[-1]
 
 
-@pytest.mark.long
 def test_approver_may_remove_edits_from_a_proposed_diff_but_not_reword_lines() -> None:
     plan = Plan()
     plan.close(plan.first)
@@ -164,7 +160,6 @@ def test_approver_may_remove_edits_from_a_proposed_diff_but_not_reword_lines() -
     assert f"by mail ({parse_issue_name(plan.mail)})" in plan.now
 
 
-@pytest.mark.long
 def test_line_edits_are_neither_applied_nor_undone_after_the_description_changed() -> None:
     plan = Plan()
     plan.say("docs --lines")
@@ -178,7 +173,6 @@ def test_line_edits_are_neither_applied_nor_undone_after_the_description_changed
     assert plan.now == later
 
 
-@pytest.mark.long
 def test_auto_tick_and_a_summary_section_do_not_overwrite_each_other() -> None:
     plan = Plan()
     plan.say("docs --tick")

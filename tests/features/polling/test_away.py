@@ -12,6 +12,7 @@ from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.payload import Failed, Parked, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, Duration, Instant
+from tests.choice import mark_long_except
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.drafts.drafts_harness import DOCS as DOCS_COMMAND
 from tests.features.drafts.drafts_harness import PLAN as DRAFTED_PLAN
@@ -122,7 +123,9 @@ def test_pending_replies_and_events_survive_a_long_sleep_or_outage(
     )
 
 
-@pytest.mark.parametrize("away", ["sleep", "stop", "both", "offline"])
+@pytest.mark.parametrize(
+    "away", mark_long_except(["sleep", "stop", "both", "offline"], "both", "offline")
+)
 def test_agent_claim_is_extended_by_the_downtime_of_ecos(laptop: Laptop, away: str) -> None:
     laptop.call("ada", Claim(CHORE))
     laptop.wait(20 * MINUTE)

@@ -133,3 +133,15 @@ def test_all_repositories_are_polled_right_after_an_outage_ends() -> None:
     back = harness.now
     harness.wait(25_000)
     assert harness.replica.contact.read_until > back
+
+
+def test_command_is_answered_when_a_later_request_of_the_same_poll_fails() -> None:
+    harness = PollingHarness()
+    harness.say("anna", "WAZAA#30", "/ecos help")
+    with fail_github_calls(GitHubAnswer(502), "/pulls/30"):
+        harness.wait(POLL_ROUND_MS)
+    assert harness.own_comments("WAZAA#30") == []
+
+    harness.wait(5 * POLL_ROUND_MS)
+
+    assert len(harness.own_comments("WAZAA#30")) == 1

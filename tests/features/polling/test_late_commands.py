@@ -178,6 +178,7 @@ def test_late_approve_files_no_issues_if_the_draft_was_rejected_changed_or_expir
     assert any(words in replies for words in refusals) == (not filed)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("command", "act", "fields", "why"),
     [

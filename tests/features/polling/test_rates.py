@@ -7,6 +7,7 @@ from functools import cache
 import pytest
 import yaml
 
+from bot.features.polling import worker
 from bot.features.polling.schedule import MAX_OTHER_LISTS, limit_request_rate, plan_poll_schedules
 from bot.features.runs import arguments as runs
 from bot.github.limits import MINUTE
@@ -16,7 +17,7 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from tests.features.claims.harness import AgentHarness
-from tests.features.polling.harness import PollingHarness
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.replica.harness import build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
@@ -43,6 +44,20 @@ def test_active_repository_is_polled_at_the_slow_rate_once_the_budget_is_used_up
         plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items
         == pace.quiet
     )
+
+
+def test_polling_slows_down_after_its_hourly_request_budget(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def count_requests(budget: int) -> int:
+        monkeypatch.setattr(worker, "MAX_COUNTED_REQUESTS_PER_HOUR", budget)
+        harness = PollingHarness()
+        harness.say("anna", "WAZAA#29", "Hello")
+        start = harness.catch_up().now
+        harness.wait(2 * POLL_ROUND_MS)
+        return len(harness.requests(start))
+
+    assert count_requests(budget=1) < count_requests(budget=1_500)
 
 
 @cache

@@ -175,6 +175,7 @@ def test_blocked_since_date_is_the_day_the_blocker_was_reopened() -> None:
     assert "| 1970-01-10 |" in play.shown()
 
 
+@pytest.mark.long
 def test_rollup_shows_its_last_change_date_and_is_not_edited_only_for_a_new_date() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
@@ -203,6 +204,7 @@ def test_rollup_shows_its_last_change_date_and_is_not_edited_only_for_a_new_date
     )
 
 
+@pytest.mark.long
 def test_rollup_change_date_is_kept_after_a_timed_out_edit() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()

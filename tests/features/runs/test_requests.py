@@ -76,7 +76,6 @@ def test_run_request_approves_outsider_text_only_with_the_digest_of_the_current_
     assert harness.job(plan=None, issue=wish).title == "A wish"
 
 
-@pytest.mark.long
 def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approval():
     harness = start_polling()
     wish = harness.open("rita", "WAZAA", "A wish", "Add a button.")

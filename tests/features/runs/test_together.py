@@ -395,6 +395,7 @@ def test_joint_run_is_refused_for_a_non_plan_and_for_overlapping_plans():
         crew.ask(runs.Together(other))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 8))]
 )

@@ -15,6 +15,7 @@ from tests.features.sessions.served import SessionHarness, build_story_yaml, ope
 SECRET = "xylophone"
 
 
+@pytest.mark.long
 def test_three_replicas_sync_presence_erasures_and_edits_made_without_a_majority(
     tmp_path: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -8,6 +8,7 @@ import pytest
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import FileQuestion, Lookup, Proposal, Question
 from bot.crews.split.step_order import dump_prompt_json
+from bot.features.split.lookups import MAX_LOOKUPS
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
@@ -66,6 +67,36 @@ def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_pri
     assert "N1 `Sell cards`" in proposal
     assert "could not see" not in proposal
     assert "could see neither" not in proposal
+
+
+def test_planner_finds_no_private_issue_hidden_text_or_unapproved_text_of_an_outsider():
+    world = World()
+    by_member = world.open("anna", "WAZAA", "Draw gift cards", "In blue. <!-- unseen -->")
+    by_outsider = world.open("rita", "WAZAA", "Gift cards by an outsider", "An outsider's order.")
+    private = world.open("anna", "Vault", "Gift cards in secret", "The secret margin.")
+    world.run_until_idle()
+    items = (by_member, by_outsider, private, "Nowhere#7")
+    questions = [
+        Question(Lookup.REPOSITORIES, ""),
+        Question(Lookup.SEARCH, "gift cards"),
+        *(Question(Lookup.ITEM, f"gerivdb/{item}") for item in items),
+    ]
+
+    world.split(PUBLIC_PLAN, questions)
+
+    *_, hidden, missing = world.answers
+    assert hidden == missing
+    read = json.dumps(world.answers)
+    assert "In blue." in read
+    assert [words for words in ("unseen", "outsider", "secret", "Vault") if words in read] == []
+
+
+def test_planner_gets_no_answer_to_lookups_beyond_the_limit():
+    world = World()
+
+    world.split(PUBLIC_PLAN, [Question(Lookup.SEARCH, "cards")] * (MAX_LOOKUPS + 1))
+
+    assert ["error" in answer for answer in world.answers[-2:]] == [False, True]
 
 
 @pytest.mark.parametrize(

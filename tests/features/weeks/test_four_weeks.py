@@ -38,7 +38,7 @@ _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*
 _REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
 
 
-@pytest.mark.parametrize("seed", range(200 if LONG else 2), ids=lambda seed: f"seed-{seed:03}")
+@pytest.mark.parametrize("seed", range(200 if LONG else 1), ids=lambda seed: f"seed-{seed:03}")
 def test_four_simulated_weeks_on_a_laptop_end_like_an_always_on_bot(seed):
     weeks = FourWeekSimulation(seed)
     try:

@@ -41,6 +41,7 @@ def test_a_planted_bug_is_found(name: str) -> None:
     must_be_found(mutant.plant, mutant.seeds, partial(verdict, tune=mutant.tune), mutant.by)
 
 
+@pytest.mark.long
 def test_a_member_takes_no_snapshot_while_it_installs_one() -> None:
     """With this seed, one arrives just when the member's own is due."""
     assert verdict(242, as_drawn).holds

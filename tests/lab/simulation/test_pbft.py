@@ -10,6 +10,7 @@ from bot.lab.simulation.host import Point
 from bot.lab.simulation.pbft.run import PbftRun
 from bot.lab.simulation.pbft.setup import Lie, Setup, drawn
 from bot.log.history import Change
+from tests.choice import mark_long_except
 from tests.lab.simulation import mutants_of_pbft
 from tests.lab.simulation.mutants import must_be_found
 from tests.lab.simulation.mutants_of_pbft import BUGS, lying
@@ -33,7 +34,7 @@ def counts_of(setup: Setup) -> Counter[str]:
     return Counter(verdict.counts)
 
 
-@pytest.mark.parametrize("replicas", [4, 5, 6, 7])
+@pytest.mark.parametrize("replicas", mark_long_except([4, 5, 6, 7], 4))
 def test_each_size_holds(replicas: int) -> None:
     assert counts_of(drawn(replicas, replicas, seconds=6))["receipts"] > replicas
 

@@ -13,8 +13,8 @@ from tests.conftest import LONG
 from tests.lab.simulation.tally import EVENTS, FAULTS, Record, tally
 
 SECONDS = 14 if not LONG else 60
-SEEDS = 50 if not LONG else 260
-PART = 50 if not LONG else 130
+SEEDS = 260
+PART = 130
 """Seeds that draw every kind of fault between them."""
 LOSSES = 10
 """Of so many seeds one loses disks, and else leaves its members alone: a disk is lost only while nothing changes."""
@@ -32,6 +32,11 @@ def verdicts(first: int, last: int) -> Iterator[RunResult]:
         yield Run(options).verdict()
 
 
+def test_the_log_and_its_reads_hold_for_the_first_seeds(record_property: Record) -> None:
+    assert tally("registers", verdicts(1, 8), record_property)["acknowledged"]
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("first", range(1, SEEDS, PART))
 def test_the_log_and_its_reads_hold_whatever_fails(first: int, record_property: Record) -> None:
     counts = tally("registers", verdicts(first, first + PART - 1), record_property)

@@ -56,6 +56,7 @@ async def claim_all_job_ids(queue: JobQueue) -> list[str]:
     return [job.id for job in await claim_all_jobs(queue)]
 
 
+@pytest.mark.long
 async def test_high_priority_jobs_are_claimed_first_and_jobs_with_the_same_key_run_in_order(
     queue: JobQueue,
 ) -> None:

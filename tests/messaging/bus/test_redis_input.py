@@ -240,7 +240,6 @@ def certificate(tmp_path: Path) -> str:
     return str(tmp_path / "pem")
 
 
-@pytest.mark.long
 async def test_redis_tls_connection_requires_a_trusted_server_certificate(
     connect: RedisBusFactory, certificate: str
 ) -> None:

@@ -210,6 +210,7 @@ async def test_bus_follows_a_topic_migrated_to_another_redis_cluster_node(
         assert await receive_and_confirm(bus) + await receive_and_confirm(bus) == [2, 3]
 
 
+@pytest.mark.long
 async def test_reader_misses_no_message_across_repeated_redis_kills_and_flushes(
     redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:

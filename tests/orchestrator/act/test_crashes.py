@@ -15,7 +15,7 @@ from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
-EVERY = 1 if LONG else 9
+EVERY = 1 if LONG else 17
 TALK = "Depends on #31\n\n/ecos status"
 STALE = Duration(3_000)
 

@@ -126,6 +126,7 @@ def test_missing_issue_comments_endpoint_disables_only_rollups() -> None:
     )
 
 
+@pytest.mark.long
 def test_missing_endpoint_is_retried_with_backoff_without_refetching_other_lists() -> None:
     harness = run_with_missing_endpoint("/pulls/comments$")
     before, at = harness.history.get_head().index, len(harness.world.journal)

@@ -50,6 +50,7 @@ def test_deleting_mistyped_commands_removes_each_error_reply_with_one_request(
     assert deleted(harness) == 10
 
 
+@pytest.mark.long
 def test_error_reply_is_kept_when_its_command_drops_out_of_the_tracked_mistakes() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()

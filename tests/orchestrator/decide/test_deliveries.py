@@ -52,7 +52,7 @@ def seen(harness: ReplicaHarness) -> object:
     )
 
 
-@pytest.mark.parametrize("seed", range(12 if LONG else 4))
+@pytest.mark.parametrize("seed", range(12 if LONG else 1))
 def test_duplicated_delayed_and_reordered_webhooks_give_same_result(seed: int) -> None:
     rates = WebhookRates(duplicated=0.5, delayed=0.4, reordered=0.4, longest_delay=Duration(600))
 

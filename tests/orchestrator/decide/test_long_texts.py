@@ -77,6 +77,7 @@ def test_command_in_code_block_or_quote_of_overlong_comment_is_ignored() -> None
     assert harness.list_reply_texts("WAZAA#29") == []
 
 
+@pytest.mark.long
 def test_reply_to_command_warns_that_overlong_comment_was_read_only_in_part() -> None:
     harness = ReplicaHarness()
     said = harness.say("tom", "WAZAA#29", f"/ecos link FLUENCE#20\n\n{LOG}\n\nUses DevTools#162")
@@ -88,6 +89,7 @@ def test_reply_to_command_warns_that_overlong_comment_was_read_only_in_part() ->
     assert sorted(harness.reactions(said)) == ["eyes", "rocket"], "what was asked is done"
 
 
+@pytest.mark.long
 def test_reply_to_command_warns_that_comment_references_too_many_issues() -> None:
     harness = crowded(400)
     harness.say("anna", "WAZAA#29", f"/ecos help\n\n{many(400)}")
@@ -123,6 +125,7 @@ def test_shortened_comment_is_no_longer_reported_as_partly_read() -> None:
     assert "only in part" not in harness.list_reply_texts("WAZAA#29")[0]
 
 
+@pytest.mark.long
 def test_too_many_references_warning_is_posted_once_per_thread_even_without_command() -> None:
     harness = crowded(700)
     first = harness.say("anna", "WAZAA#29", many(700))
@@ -136,6 +139,7 @@ def test_too_many_references_warning_is_posted_once_per_thread_even_without_comm
     assert harness.list_reply_texts("WAZAA#29") == [told]
 
 
+@pytest.mark.long
 def test_non_collaborator_gets_no_warning_about_too_many_references() -> None:
     harness = crowded(400)
     harness.say("stranger", "WAZAA#29", many(400))

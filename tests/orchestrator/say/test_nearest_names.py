@@ -14,6 +14,7 @@ def answer(written: str, where: str = "WAZAA#29", harness: ReplicaHarness | None
     return harness.list_reply_texts(where)[-1]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("written", "meant"),
     [

@@ -117,7 +117,6 @@ async def test_whole_run_time_of_a_cancelled_agent_counts_as_active_time(tmp_pat
     assert progress.alive == progress.seconds
 
 
-@pytest.mark.long
 async def test_output_without_newlines_prevents_the_silence_timeout_but_not_the_time_limit(
     tmp_path: Path,
 ) -> None:

@@ -34,7 +34,6 @@ async def test_workspace_has_no_new_edits_after_its_remote_branch_is_deleted(
     assert not (await work.collect_changes()).edited
 
 
-@pytest.mark.long
 async def test_workspace_removal_ignores_gitdir_file_pointing_to_another_repository(
     origin: FakeGitOrigin,
 ) -> None:
@@ -44,7 +43,6 @@ async def test_workspace_removal_ignores_gitdir_file_pointing_to_another_reposit
     assert run_git_command(work.shared_objects_folder.parent, "for-each-ref", "refs/kept") == ""
 
 
-@pytest.mark.long
 async def test_clone_and_push_ignore_insteadof_url_rewrites_in_user_git_config(
     origin: FakeGitOrigin,
 ) -> None:
@@ -60,7 +58,6 @@ async def test_clone_and_push_ignore_insteadof_url_rewrites_in_user_git_config(
     assert work.branch in origin.branches()
 
 
-@pytest.mark.long
 async def test_stale_submodule_checkout_does_not_revert_upgrade_on_base_branch(
     origin: FakeGitOrigin,
 ) -> None:
@@ -95,7 +92,6 @@ async def test_submodule_is_deleted_by_git_rm_but_not_by_removing_its_empty_fold
     assert "lib" in (await work.collect_changes()).files
 
 
-@pytest.mark.long
 async def test_file_content_is_never_committed_in_place_of_lfs_pointer(
     origin: FakeGitOrigin,
 ) -> None:

@@ -29,7 +29,7 @@ from tests.runner.publishing.scene import FOREIGN_KEY, KEY, Scene
 from tests.runner.publishing.stage import Slot, open_slot, serve_command
 
 FIRST = int(os.environ.get("SEED", "0"))
-QUICK = [(4, 4), (5, 5)]
+CHOSEN = [(4, 4), pytest.param(5, 5, marks=pytest.mark.long)]
 """Seeds, each with the number of attempts in which things go wrong."""
 LONG = [pytest.param(seed, 8, marks=pytest.mark.long) for seed in range(FIRST, FIRST + 30)]
 CALM_ATTEMPTS = 4
@@ -103,7 +103,7 @@ class Play:
 
 
 @pytest.mark.anyio
-@pytest.mark.parametrize(("seed", "attempts"), [*QUICK, *LONG])
+@pytest.mark.parametrize(("seed", "attempts"), [*CHOSEN, *LONG])
 async def test_runner_pushes_only_tested_secret_free_work_and_never_reverts_human_changes(
     tmp_path: Path, seed: int, attempts: int
 ) -> None:

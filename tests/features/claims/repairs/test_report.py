@@ -107,6 +107,7 @@ def test_context_omits_the_branch_name_and_file_paths_of_a_fork() -> None:
     assert (answer["pull_requests"][0]["branch"], "path" in answer["reviews"][0]) == (None, False)
 
 
+@pytest.mark.long
 @ASKING
 def test_long_check_summaries_are_truncated_so_that_every_failed_check_fits(
     shift: RepairHarness, asked: Any

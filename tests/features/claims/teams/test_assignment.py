@@ -67,6 +67,7 @@ def merit(workers: list[Worker], tasks: list[Task], to: Sequence[Worker | None])
     )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_solver_assignment_matches_brute_force_and_greedy_assignment_is_valid(
     hungarian: Assign, seeds: range
@@ -137,6 +138,7 @@ def interpreter(folder: Path, script: str) -> Path:
     return folder / "python"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("script", "said"),
     [

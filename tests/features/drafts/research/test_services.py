@@ -57,6 +57,7 @@ async def test_paper_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatc
         assert len(harness.stand_ins.seen) == 4
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("service", "fault"),
     [
