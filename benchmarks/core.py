@@ -11,12 +11,12 @@ from typing import Any
 from benchmarks.harness import machine
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
-from bot.consensus.quorum import JointMajority, Majority, NodeId
-from bot.consensus.raft.entry import Command, CommandId, Position, Snapshot
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
+from bot.consensus.raft.entry import Command, CommandId, Position, RaftSnapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import RaftMessage
 from bot.consensus.raft.node import RaftNode
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
@@ -71,8 +71,8 @@ class Group:
 
     def __init__(self, members: int) -> None:
         voters = frozenset(NodeId(nth) for nth in range(1, members + 1))
-        begin = Snapshot(
-            Position(Index(1), Term(1)), Configuration(JointMajority(Majority(voters)))
+        begin = RaftSnapshot(
+            Position(Index(1), Term(1)), Configuration(JointMajority(MajorityQuorum(voters)))
         )
         self.disks = {node: MemoryStorage(begin) for node in sorted(voters)}
         self.nodes = {node: RaftNode(node, disk, seed=node) for node, disk in self.disks.items()}
@@ -83,7 +83,7 @@ class Group:
         self.leader = self.nodes[NodeId(1)]
         self.leader.campaign()
         self.settle()
-        assert self.leader.member.role is Role.LEADER
+        assert self.leader.member.role is RaftRole.LEADER
 
     def commit(self, commits: int, batch: int) -> None:
         """Propose ``batch`` commands at once, wait until all members have applied them, and repeat."""

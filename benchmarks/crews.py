@@ -15,12 +15,12 @@ from benchmarks.harness import beside, machine
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from bot.config.crews import find_crew_python
-from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.pipe import FORCED_ENVIRONMENT
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
-from bot.record.draft import DraftEngine, DraftPurpose, ModelUsage
+from bot.record.draft import DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.vocabulary import (
     DraftId,
     Duration,
@@ -66,7 +66,7 @@ def _plan() -> Brief:
         visibility=Visibility.PUBLIC,
         language=Language.ENGLISH,
         theory=tuple(
-            TheoryFact(FactId(f"T{n}"), Theory.TASK, f"Relay {NAMES[n - 1]}", n % 2 == 1)
+            TheoryFact(FactId(f"T{n}"), PlanLineKind.TASK, f"Relay {NAMES[n - 1]}", n % 2 == 1)
             for n in numbers
         ),
         work=tuple(_work(n) for n in numbers),
@@ -146,7 +146,7 @@ async def _drafts(rows: Rows, size: Size) -> None:
         start = time.perf_counter()
         ended = await asyncio.gather(*(crews.run(JOB, stepped) for _ in range(size.drafts)))
         spent = time.perf_counter() - start
-        if any(one.engine is not DraftEngine.CREW for one in ended):
+        if any(one.engine is not DraftAuthorKind.CREW for one in ended):
             raise RuntimeError(f"a crew failed: {ended[0].trouble}")
         rows.add(
             "20 drafts at once",
@@ -162,7 +162,7 @@ async def _drafts(rows: Rows, size: Size) -> None:
 async def _timed(crews: CrewPool) -> float:
     start = time.perf_counter()
     ended = await crews.run(JOB, lambda step: None)
-    if ended.engine is not DraftEngine.CREW:
+    if ended.engine is not DraftAuthorKind.CREW:
         raise RuntimeError(f"the crew failed: {ended.trouble}")
     return time.perf_counter() - start
 

@@ -19,7 +19,7 @@ from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox, year_of_work
 from bot.config.folder import get_events_path
 from bot.config.settings import read_settings
-from bot.dashboard.cookies import Cookies
+from bot.dashboard.cookies import SignedCookies
 from bot.dashboard.service import derive_cookie_key
 from bot.log.reader import LedgerReader
 from bot.messaging.events.store import EventStore
@@ -138,7 +138,7 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
         ):
             events.find_resume_index()
             events.add_records((), log.get_head().index)  # the bot need not publish the past year
-        cookies = Cookies(derive_cookie_key(settings), wall_clock, secure=False)
+        cookies = SignedCookies(derive_cookie_key(settings), wall_clock, secure=False)
         session = cookies.build_session_value(year_of_work.get_owner(there), "visit")
         owner = f"{cookies.get_cookie_name('user')}={session}"
         with (

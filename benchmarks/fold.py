@@ -20,7 +20,7 @@ from benchmarks.harness import machine, peers
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
-from bot.log.history import Change, Slot, Vote
+from bot.log.history import Change, LogSlot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.record import codec
@@ -84,7 +84,7 @@ def write(path: Path, events: int, story: Story = history.payloads) -> None:
     while index < events:
         slots = []
         for payload, key in islice(source, min(GROUP, events - index)):
-            index, proposal = index + 1, codec.encode(payload, key)
+            index, proposal = index + 1, codec.encode_as_proposal(payload, key)
             slots.append(_slot(index, proposal, Instant(now + index)))
             entry = Entry(
                 Index(index), Term(1), proposal.kind, key, proposal.payload, Instant(now + index)
@@ -97,8 +97,8 @@ def write(path: Path, events: int, story: Story = history.payloads) -> None:
     ledger.close()
 
 
-def _slot(index: int, proposal: Proposal, at: Instant) -> Slot:
-    return Slot(Index(index), Term(1), proposal.kind, proposal.key, proposal.payload, at)
+def _slot(index: int, proposal: Proposal, at: Instant) -> LogSlot:
+    return LogSlot(Index(index), Term(1), proposal.kind, proposal.key, proposal.payload, at)
 
 
 def _facts(events: int, branch: State) -> Measures:

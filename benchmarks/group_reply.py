@@ -16,7 +16,7 @@ from bot.cli.admin.group import send_group_request
 from bot.cli.admin.group_init import init_group
 from bot.cluster.group.founding import GroupFolder
 from bot.lab.sandbox import shell
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 from tests.programs import find_free_ports
 
 ONE = "reply, one replica"
@@ -44,7 +44,7 @@ async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, 
     box = await stack.enter_async_context(shell.running(there.world, None, None, now))
     listening, alone = {name: ports.pop() for name in names}, len(names) == 1
     if not alone:
-        seats = [Seat(name, f"127.0.0.1:{ports.pop()}", "") for name in names]
+        seats = [GroupMemberSeat(name, f"127.0.0.1:{ports.pop()}", "") for name in names]
         await asyncio.to_thread(init_group, folder / names[0], files, seats)
     processes = [Process(python("synced", floor, folder / "floor"), core=None)]
     for name, port in listening.items():

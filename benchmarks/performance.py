@@ -19,7 +19,7 @@ from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Payload, Received
-from bot.state.feature_tables.claims import CLAIMS, Holder
+from bot.state.feature_tables.claims import CLAIMS, ClaimHolder
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import HOUR
@@ -55,7 +55,7 @@ def _with_claims(now: history.Clockwork) -> Iterator[tuple[Payload, str]]:
     for payload, key in history.payloads(now):
         if isinstance(payload, Received) and isinstance(payload.inbound, CommentWritten):
             item, source = payload.inbound.item.id, payload.inbound.source
-            claimed = ItemClaimed(item, Holder(f"agent-{next(agents) % 50}"), HOUR)
+            claimed = ItemClaimed(item, ClaimHolder(f"agent-{next(agents) % 50}"), HOUR)
             more = [ClaimEnded(item, End.EXPIRED) if item in CLAIMS.of(now.state) else claimed]
             if source.repository and item.repo not in now.state.repositories:
                 more.append(RepositoryObserved(source.repository, source.installation))

@@ -18,7 +18,7 @@ from bot.runner.git.check import PathProblem, PublishRules, check_changes
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
 from bot.runner.git.workspace import Workspace
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, RepoId, RepoName
@@ -96,7 +96,7 @@ async def _prepare_case(folder: Path, changed: int, files: int) -> Case:
     base = origin.commit(REPO, None, contents, Signature("ann", Instant(0), "Begin"))
     origin.set_branches(REPO, {"main": base})
     remote = RemoteRepository(id=REPO, clone_url=origin.path(REPO).as_uri(), default_branch="main")
-    workspaces = Workspaces(
+    workspaces = WorkspaceStore(
         folder / "runner", cast("PullRequestClient", LocalPulls(remote)), plain_environment()
     )
     workspace = await workspaces.open_for_issue(

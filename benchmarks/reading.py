@@ -12,7 +12,7 @@ from benchmarks.harness.size import Size
 from bot.commands.parser import parse_commands
 from bot.text.links import read_links
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
 TEXTS = {
     "a long plan": lambda nth: f"- [ ] Part {nth}, depends on #{nth} and #{nth + 1}\n",
@@ -24,7 +24,7 @@ TEXTS = {
     "signs": lambda nth: "[*_`<a " if nth % 2 else "](x) **",
 }  # fmt: skip
 PLAIN, PEER = "a long plan", "a long plan, markdown-it alone"
-_GRAMMAR = build_grammar()
+_GRAMMAR = build_grammar_settings()
 
 
 def run(size: Size) -> dict[str, Any]:

@@ -22,7 +22,7 @@ from benchmarks.inputs.plans import (
 from bot.lab.runs.lab import OWNER, Lab, Runner, run_lab
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox.model.records import Issue
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 
 DEPTH = 6
 AGENT_SECONDS = 10.0
@@ -103,7 +103,7 @@ async def _wait_for_next_look(
         delivered = {
             event["item"]
             for event in runner.events
-            if event.get("ending") == AttemptEnding.PULL_REQUEST
+            if event.get("ending") == AgentAttemptEnding.PULL_REQUEST
         }
         return possible <= delivered or time.monotonic() >= due
 

@@ -34,9 +34,9 @@ from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
 from bot.features.claims.teams.planner import TeamPlanner
-from bot.features.claims.teams.roster import Roster
+from bot.features.claims.teams.roster import WorkerRoster
 from bot.features.claims.teams.solver_process import SolverProcess
-from bot.features.claims.teams.staffing import Staffing
+from bot.features.claims.teams.staffing import StaffingService
 from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
@@ -49,14 +49,14 @@ from bot.features.sessions.yjs.store import EditStore
 from bot.github.app_auth import AppAuth, UserAuth, load_private_key
 from bot.github.client import HttpGitHub
 from bot.github.limits import RateLimits as GitHubLimits
-from bot.github.own.attribution import Attribution
-from bot.github.own.authorship import Authorship
-from bot.github.own.journal import RECOVERY_ADVICE, SCHEMA, Journal
+from bot.github.own.attribution import AuthorRewriter
+from bot.github.own.authorship import AuthorshipResolver
+from bot.github.own.journal import RECOVERY_ADVICE, SCHEMA, OwnWriteJournal
 from bot.github.own.port import AttributingGitHub, SealingGitHub
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
 from bot.github.user_token import UserTokenGitHub
-from bot.log.history import Snapshot
+from bot.log.history import StoredSnapshot
 from bot.log.ledger import Ledger
 from bot.log.port import ConsensusLog, Log, ReplicaRole
 from bot.log.salts import generate_salt
@@ -65,16 +65,16 @@ from bot.log.solo import SoloLog
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import QueueLimits
-from bot.messaging.database import Database
+from bot.messaging.database import LazyDatabase
 from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import JobPerformer
-from bot.messaging.service import Messaging, MessagingDependencies
+from bot.messaging.service import MessagingDependencies, MessagingService
 from bot.messaging.tokens import build_token_import
 from bot.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
 from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
-from bot.orchestrator.runtime.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
@@ -85,7 +85,7 @@ from bot.state.model import State
 from bot.system.checked_clock import TOLERANCE_MS, CheckedClock
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.system.supervisor import Supervisor
+from bot.system.supervisor import TaskSupervisor
 from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
@@ -97,7 +97,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Timeouts:
+class ReplicaTimeouts:
     """The time limits and rates of a replica.
 
     The defaults suit GitHub. A demo needs others, since it shares a faster clock with its sandbox.
@@ -124,7 +124,7 @@ def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
 
 
 @dataclass(frozen=True, slots=True)
-class Adapters:
+class ReplicaAdapters:
     """The parts of a replica that tests can replace: the clock, the ledger, and wrappers around the log and GitHub."""
 
     now: Callable[[], Instant] = wall_clock
@@ -168,7 +168,7 @@ def _build_github_auth(
 
 
 def _build_loop_limits(
-    timeouts: Timeouts, settings: Settings, clock: CheckedClock | None
+    timeouts: ReplicaTimeouts, settings: Settings, clock: CheckedClock | None
 ) -> LoopLimits:
     """Return the loop's limits, with the polling mode and the budgets for language models taken from ``settings``."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
@@ -192,7 +192,7 @@ def _build_loop_limits(
 
 
 def _build_agreement(
-    settings: Settings, ledger: Ledger, timeouts: Timeouts, adapters: Adapters
+    settings: Settings, ledger: Ledger, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters
 ) -> "tuple[GroupService | None, PbftService | None, ConsensusLog]":
     """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
@@ -225,7 +225,11 @@ class Bot:
     """
 
     def __init__(
-        self, settings: Settings, opened: OpenedResources, timeouts: Timeouts, adapters: Adapters
+        self,
+        settings: Settings,
+        opened: OpenedResources,
+        timeouts: ReplicaTimeouts,
+        adapters: ReplicaAdapters,
     ) -> None:
         ledger = opened.ledger
         machine_clock = adapters.now
@@ -234,7 +238,7 @@ class Bot:
         self.settings = settings
         self.ledger = ledger
         self._build_webhook_settings = timeouts.hook
-        self.supervisor = Supervisor()
+        self.supervisor = TaskSupervisor()
         trusted_group, pbft, self.agreement = _build_agreement(settings, ledger, timeouts, adapters)
         self.group = trusted_group or pbft
         self.member = trusted_group.member if trusted_group else None
@@ -254,7 +258,9 @@ class Bot:
         access = RepositoryAccess(
             lambda: self.state, self._wrap_with_attribution(client), basis.now
         )
-        self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
+        self.messaging = MessagingService(
+            settings.data_dir, opened.bus, basis, access, timeouts.jobs
+        )
         self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
@@ -310,11 +316,13 @@ class Bot:
         """
         path = get_own_writes_path(self.settings.data_dir)
         as_user = self.settings.user is not None
-        self._own_writes = Database(path, SCHEMA, RECOVERY_ADVICE)
+        self._own_writes = LazyDatabase(path, SCHEMA, RECOVERY_ADVICE)
         journal = (
-            Journal(self._own_writes.execute, os.urandom(32)) if as_user or path.exists() else None
+            OwnWriteJournal(self._own_writes.execute, os.urandom(32))
+            if as_user or path.exists()
+            else None
         )
-        self._attribution = Attribution(Authorship(journal, lambda: self.state))
+        self._attribution = AuthorRewriter(AuthorshipResolver(journal, lambda: self.state))
         if journal is None or not as_user:
             return self.github
         sealing = SealingGitHub(self.github, self._attribution, journal, now)
@@ -334,8 +342,8 @@ class Bot:
             calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
-        self.staffing = Staffing(
-            Roster(calls, access, self.claims.list_released_issues), self.planner
+        self.staffing = StaffingService(
+            WorkerRoster(calls, access, self.claims.list_released_issues), self.planner
         )
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = [
@@ -387,7 +395,7 @@ class Bot:
     def state(self) -> State:
         return self.replica.state
 
-    def _build_sessions(self, adapters: Adapters) -> SessionService:
+    def _build_sessions(self, adapters: ReplicaAdapters) -> SessionService:
         store = EditStore(get_sessions_path(self.settings.data_dir))
         origin = os.urandom(8).hex()
         sessions = SessionService(
@@ -445,7 +453,7 @@ class Bot:
             await policy.adopt_policy_at_startup(self.member, self.replica, self.settings.policy)
         await self.replica.reimport_if_outdated()
 
-    def build_snapshot(self, state: State) -> Snapshot | None:
+    def build_snapshot(self, state: State) -> StoredSnapshot | None:
         """Return a snapshot of ``state``, or None until the group has agreed on this version of ecos.
 
         Without a newer snapshot, the older ecos can still open the ledger.

@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from bot.api import arguments as types
-from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
-from bot.api.operation import Effect, Handler, HandlerParts, Operation, Right, Tool
+from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, TokenRow
+from bot.api.operation import CallerRight, Handler, HandlerParts, Operation, OperationEffect, Tool
 from bot.messaging.bus.queue import JobRow
-from bot.messaging.jobs.worker import REPORT_REPLY_TYPE, Claimed, Reported
+from bot.messaging.jobs.worker import REPORT_REPLY_TYPE, JobClaimResponse, ReportWithQueue
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
@@ -34,9 +34,9 @@ def _get_status_handler(_: HandlerParts) -> Handler[types.Status, types.StatusRe
     return report_item_status
 
 
-READS = Effect.READS
-IDEMPOTENT = Effect.IDEMPOTENT
-CHANGES = Effect.CHANGES
+READS = OperationEffect.READS
+IDEMPOTENT = OperationEffect.IDEMPOTENT
+CHANGES = OperationEffect.CHANGES
 
 STATUS = Tool(
     "work.status", types.Status, types.StatusReport, _get_status_handler, READS, title="Show status"
@@ -53,7 +53,7 @@ LIST_TOKENS = Operation(
     READS,
 )
 REVOKE_TOKEN = Operation(
-    "tokens.revoke", Named, Nothing, lambda bot: _get_messaging_handlers(bot).revoke_token
+    "tokens.revoke", NameArguments, Nothing, lambda bot: _get_messaging_handlers(bot).revoke_token
 )
 LIST_JOBS = Operation(
     "jobs.list", Nothing, list[JobRow], lambda bot: _get_messaging_handlers(bot).list_jobs, READS
@@ -69,23 +69,23 @@ LIST_QUEUES = Operation(
     result=list[str],
     handler=lambda bot: _get_messaging_handlers(bot).list_worker_queues,
     effect=READS,
-    right=Right.WORKER,
+    right=CallerRight.WORKER,
 )
 TAKE_JOB = Operation(
     name="worker.claim",
     params=types.TakeJob,
-    result=Claimed,
+    result=JobClaimResponse,
     handler=lambda bot: _get_messaging_handlers(bot).take_job,
     effect=CHANGES,
-    right=Right.WORKER,
+    right=CallerRight.WORKER,
 )
 REPORT_JOB = Operation(
     name="worker.report",
-    params=Reported,
+    params=ReportWithQueue,
     result=REPORT_REPLY_TYPE,
     handler=lambda bot: _get_messaging_handlers(bot).report_on_job,
     effect=IDEMPOTENT,
-    right=Right.WORKER,
+    right=CallerRight.WORKER,
 )
 
 OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
@@ -102,7 +102,10 @@ OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
         "operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_figures
     ),
     "unpark": Operation(
-        "operator.unpark", types.Unpark, ActResult, lambda bot: _get_operator_acts(bot).unpark
+        "operator.unpark",
+        types.UnparkArguments,
+        ActResult,
+        lambda bot: _get_operator_acts(bot).unpark,
     ),
     "erase": Operation(
         "operator.erase",
@@ -114,7 +117,7 @@ OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
         "operator.leave",
         types.LeaveThread,
         ActResult,
-        lambda bot: _get_operator_acts(bot).leave_thread,
+        lambda bot: _get_operator_acts(bot).record_thread_left,
     ),
 }
 """The operations of the ``/operator`` endpoint, by the key that selects them in a request."""

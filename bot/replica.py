@@ -16,9 +16,9 @@ from bot.github.reconcile import DeliveryAttempt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.leader import Leader
-from bot.orchestrator.primary import Primary
-from bot.orchestrator.runtime.context import ERASING_INBOUNDS, Context
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.primary import PbftPrimary
+from bot.orchestrator.runtime.context import ERASING_INBOUNDS, WorkerContext
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import get_entry_time, load_waiting_inbounds, recover_state
 from bot.orchestrator.shell import Shell
@@ -29,7 +29,12 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
 from bot.record.observed import SCANNER_USER_ID, STAND_IN_USER_ID
-from bot.record.payload import PolicyAdopted, Received, Reconciled, make_webhook_cause
+from bot.record.payload import (
+    PolicyAdopted,
+    Received,
+    WebhookDeliveriesReconciled,
+    make_webhook_cause,
+)
 from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.backlog import BacklogKind, list_backlogs
@@ -38,8 +43,8 @@ from bot.state.imports import is_synthetic_installation
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, TextId
 from bot.webhooks.endpoint import LaggingMember, WebhookEndpoint, WebhookSettings
-from bot.webhooks.metrics import BacklogSize, WorkMetricsCollector
-from bot.webhooks.translate import Texts, Translated
+from bot.webhooks.metrics import BacklogAndRefusalCollector, BacklogSize
+from bot.webhooks.translate import Texts, TranslatedDelivery
 from bot.webhooks.translate.table import has_translator
 
 MIN_REPORTED_HOLD_MS = Duration(5_000)
@@ -48,7 +53,7 @@ FULL_IMPORT_RULES_VERSION = 8
 """The first version of the rules in which an import reads assignees, labels and GitHub's own relations."""
 DEDUPLICATED_KINDS = frozenset({codec.get_kind_name(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
-_FINAL_KINDS = DEDUPLICATED_KINDS | {codec.get_kind_name(Reconciled)}
+_FINAL_KINDS = DEDUPLICATED_KINDS | {codec.get_kind_name(WebhookDeliveriesReconciled)}
 """The kinds of log entries that settle a delivery: once one has its key, the delivery is not looked for any more."""
 
 
@@ -78,13 +83,13 @@ class Replica:
     """
 
     def __init__(
-        self, app: App, ports: Ports, salt: Callable[[], bytes], pacer: Pacer, limits: Limits
+        self, app: App, ports: Ports, salt: Callable[[], bytes], pacer: Pacer, limits: ReplicaLimits
     ) -> None:
         self._ports = ports
         self._salt = salt
         self._pacer = pacer
         self.app_id = app.id
-        self._context = context = Context(ports, pacer, app.pages, limits)
+        self._context = context = WorkerContext(ports, pacer, app.pages, limits)
         self._gather_dependencies = dependencies = GatherDependencies(
             lambda: context.state,
             salt,
@@ -103,7 +108,7 @@ class Replica:
             app.id, has_translator, self.is_accounted_for, self._receive_fetched_delivery
         )
         self.leader = (
-            Primary(context, dependencies)
+            PbftPrimary(context, dependencies)
             if app.duty is LeaderDuty.DECIDE
             else Leader(context, dependencies, inbox, decides=app.duty is LeaderDuty.ALL)
         )
@@ -148,11 +153,11 @@ class Replica:
             for committed in self._ports.history.find_entries_by_key(cause)
         )
 
-    def build_metrics_collector(self) -> WorkMetricsCollector:
+    def build_metrics_collector(self) -> BacklogAndRefusalCollector:
         """Return the collector for ``/metrics`` of the work that waits in this replica and the calls that
         GitHub refused.
         """
-        return WorkMetricsCollector(
+        return BacklogAndRefusalCollector(
             self._measure_pending_work, lambda: self._context.notices.refusal_counts
         )
 
@@ -246,7 +251,7 @@ class Replica:
         for loss in describe_policy_deletions(self.state.policy, policy):
             self._ports.warn(f"policy: {loss}")
         adopted = PolicyAdopted(compute_policy_hash(policy), policy)
-        await self._ports.log.append([codec.encode(adopted, adopted.hash)])
+        await self._ports.log.append([codec.encode_as_proposal(adopted, adopted.hash)])
 
     async def reimport_if_outdated(self) -> None:
         """Have all issues listed again, once, if the log began before imports read assignees, labels and relations."""
@@ -255,8 +260,10 @@ class Replica:
         if is_log_older_than_rules(
             FULL_IMPORT_RULES_VERSION, history
         ) and not history.find_entries_by_key(key):
-            reimport_request = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
-            await self._ports.log.append([codec.encode(reimport_request, key)])
+            reimport_request = WebhookDeliveriesReconciled(
+                self.state.reconciled, lost=self.state.recorded_at
+            )
+            await self._ports.log.append([codec.encode_as_proposal(reimport_request, key)])
 
     def build_webhook_endpoint(
         self,
@@ -287,7 +294,7 @@ class Replica:
     def _create_endpoint(
         self, settings: WebhookSettings, find_stored_text: Callable[[Place, str], TextId | None]
     ) -> WebhookEndpoint:
-        def admits(webhook: Translated) -> bool:
+        def admits(webhook: TranslatedDelivery) -> bool:
             inbound = webhook.inbound
             if isinstance(inbound, ERASING_INBOUNDS):
                 self._context.erasing_causes.add(

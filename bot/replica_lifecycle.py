@@ -8,8 +8,8 @@ from functools import partial
 from pathlib import Path
 
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
-from bot.api.shared_socket import Shared
-from bot.app import Adapters, Bot, OpenedResources, Timeouts
+from bot.api.shared_socket import SharedSocket
+from bot.app import Bot, OpenedResources, ReplicaAdapters, ReplicaTimeouts
 from bot.config.dashboard import derive_dashboard_key
 from bot.config.folder import (
     get_bot_address_path,
@@ -57,9 +57,9 @@ class Running:
 @asynccontextmanager
 async def run_replica(
     settings: Settings,
-    timeouts: Timeouts | None = None,
-    adapters: Adapters | None = None,
-    shared: Shared | None = None,
+    timeouts: ReplicaTimeouts | None = None,
+    adapters: ReplicaAdapters | None = None,
+    shared: SharedSocket | None = None,
 ) -> AsyncIterator[Running]:
     """Run one replica for the duration of the block. On exit, writes that are under way finish, then the log closes.
 
@@ -68,7 +68,7 @@ async def run_replica(
     register_features()
     make_data_folder(settings.data_dir)
     refuse_moved_or_emptied_ledger(settings.data_dir)
-    adapters = adapters or Adapters()
+    adapters = adapters or ReplicaAdapters()
     async with AsyncExitStack() as stack:
         ledger = adapters.ledger(settings.ledger_path)
         stack.callback(ledger.close)
@@ -76,7 +76,9 @@ async def run_replica(
         clock = adapters.build_checked_clock(ledger)
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
-        bot = Bot(settings, OpenedResources(ledger, bus, clock), timeouts or Timeouts(), adapters)
+        bot = Bot(
+            settings, OpenedResources(ledger, bus, clock), timeouts or ReplicaTimeouts(), adapters
+        )
         stack.callback(bot.close_files)
         group = bot.group
         supervisor = bot.supervisor
@@ -129,7 +131,7 @@ def _publish_address(stack: AsyncExitStack, folder: Path, url: str) -> None:
 
 
 async def _start_dashboard(
-    stack: AsyncExitStack, bot: Bot, adapters: Adapters, token: str
+    stack: AsyncExitStack, bot: Bot, adapters: ReplicaAdapters, token: str
 ) -> tuple[str | None, str]:
     """Start the dashboard if one is configured, and return its address and its access key."""
     if (dashboard_settings := bot.settings.dashboard) is None:

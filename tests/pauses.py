@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import uvicorn.server
 
 from bot import replica_lifecycle
-from bot.app import Timeouts
+from bot.app import ReplicaTimeouts
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.vocabulary import Duration
@@ -35,7 +35,7 @@ def shorten_bot_intervals() -> None:
     """Make the bots of this process poll GitHub and update roll-ups at intervals of 200 ms."""
     often = Duration(200)
     polling = replace(PACE, active=often, quiet=often)
-    loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=Timeouts().loop.timeouts)
-    replica_lifecycle.Timeouts = partial(
-        Timeouts, github=TIMEOUTS.github, loop=loop, polling=polling
+    loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=ReplicaTimeouts().loop.timeouts)
+    replica_lifecycle.ReplicaTimeouts = partial(
+        ReplicaTimeouts, github=TIMEOUTS.github, loop=loop, polling=polling
     )

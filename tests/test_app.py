@@ -13,7 +13,7 @@ from bot.app import Bot
 from bot.errors import Outage
 from bot.lab.sandbox import acts
 from bot.log import snapshots
-from bot.log.history import Snapshot
+from bot.log.history import StoredSnapshot
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.fold.evolve import FOLD_VERSION
@@ -49,7 +49,7 @@ async def test_readyz_reports_crashing_snapshot_task_until_a_snapshot_succeeds(
 ) -> None:
     real, failed, mended = Bot.build_snapshot, list[State](), list[bool]()
 
-    def snapshot(bot: Bot, state: State) -> Snapshot | None:
+    def snapshot(bot: Bot, state: State) -> StoredSnapshot | None:
         if mended:
             return real(bot, state)
         failed.append(state)

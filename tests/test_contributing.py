@@ -18,7 +18,7 @@ import httpx
 import pytest
 
 from bot.orchestrator.rules.ruleset import RULES_VERSION
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from tests.cli.living import open_live_sandbox
 from tests.end_to_end.process import EcosProcess, run_ecos_serve, spawn_ecos, wait_until
 from tests.orchestrator.decider import Decider
@@ -228,7 +228,7 @@ def test_replay_of_log_from_before_new_feature_reports_other_rules_version(
 ) -> None:
     """Who waved before was told that there is no such command."""
     decider, log = Decider(), tmp_path / "log"
-    decider.receive_and_decide(OperatorSpoke("root", ("wave",)))
+    decider.receive_and_decide(TerminalCommandSubmitted("root", ("wave",)))
     log.write_bytes(pickle.dumps(decider.entries))
 
     assert python(copy, "-c", REPLAY, str(log)) == "OTHER_RULES\n"

@@ -7,8 +7,8 @@ from typing import Annotated
 import click
 import pytest
 
-from bot.api.arguments import Arguments, Option
-from bot.api.operation import Right, Tool
+from bot.api.arguments import Arguments, CommandLineOption
+from bot.api.operation import CallerRight, Tool
 from bot.cli.operations import build_click_parameters
 from bot.operations import OPERATIONS
 
@@ -26,12 +26,12 @@ def test_importing_operations_table_loads_no_handler_module() -> None:
 
 def test_agents_may_call_only_operations_that_are_tools() -> None:
     for operation in OPERATIONS.values():
-        assert (operation.right is Right.AGENT) == isinstance(operation, Tool), operation.name
+        assert (operation.right is CallerRight.AGENT) == isinstance(operation, Tool), operation.name
 
 
 class Sample(Arguments, frozen=True):
-    note: Annotated[str, Option()] = ""
-    times: Annotated[int, Option("How often.")] = 1
+    note: Annotated[str, CommandLineOption()] = ""
+    times: Annotated[int, CommandLineOption("How often.")] = 1
 
 
 def test_cli_option_requires_a_value_and_accepts_leading_dash() -> None:

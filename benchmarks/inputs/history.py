@@ -6,8 +6,8 @@ Cheap to make and the same in every run: it uses counters, not random numbers.
 from collections.abc import Iterator
 
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.record.action import Refresh, make_action_id
-from bot.record.fact import CommandsHandled, EvidenceStated, Fact, ItemObserved
+from bot.record.action import RefreshItemAspect, make_action_id
+from bot.record.fact import CommandsHandled, Fact, ItemObserved, LinkEvidenceStated
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,
@@ -16,8 +16,8 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.link import Evidence, Link, LinkDeclared, Origin, Provenance
-from bot.record.observed import AppSeen, Observed, PermissionSeen
+from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
 from bot.record.payload import Attempting, Decided, Done, Payload, Received
 from bot.record.text import Span
 from bot.state import keys
@@ -47,7 +47,7 @@ MIX = "of 20: 10 items observed, 8 texts read (2 prove a link), 1 command handle
 
 _ANNA = Actor(UserId(1), "anna")
 _BY_ANNA = Provenance(_ANNA.id, _ANNA.login, Permission.WRITE)
-_APP = AppSeen("ecos", UserId(99), "github.com")
+_APP = AppIdentitySeen("ecos", UserId(99), "github.com")
 
 
 def fact(nth: int) -> Fact:
@@ -60,7 +60,7 @@ def fact(nth: int) -> Fact:
         case _ if nth % 20 == 9:
             return CommandsHandled(Origin(_place(nth), CommentId(nth)), (f"{nth:016x}",))
         case _:
-            return LinkDeclared(_link(nth), Origin(_place(nth), CommentId(nth)), _BY_ANNA)
+            return LinkAddedByCommand(_link(nth), Origin(_place(nth), CommentId(nth)), _BY_ANNA)
 
 
 def payloads(state_now: "Clockwork") -> Iterator[tuple[Payload, str]]:
@@ -87,9 +87,9 @@ class Clockwork:
 def _decided(nth: int, cause: str, state: State) -> Decided:
     item = _place(nth)
     facts = (ItemObserved(_item(nth)), _statement(nth, proves=nth % 5 == 0))
-    actions = (Refresh(item, ROLL_UP_ASPECT),) if nth % 5 == 0 else ()
+    actions = (RefreshItemAspect(item, ROLL_UP_ASPECT),) if nth % 5 == 0 else ()
     seen = (PermissionSeen(item.repo, _ANNA.id, Permission.WRITE),)
-    observed = Observed(Instant(START + nth), _APP, seen)
+    observed = DecisionObservations(Instant(START + nth), _APP, seen)
     based_on = list_key_versions(state, (*ALWAYS_READ_KEYS, keys.make_item_key(item)))
     return Decided(cause, based_on, observed, state.policy_hash, 1, facts, actions)
 
@@ -106,11 +106,11 @@ def _comment(nth: int) -> CommentWritten:
     return CommentWritten(source, item, comment)
 
 
-def _statement(nth: int, *, proves: bool) -> EvidenceStated:
+def _statement(nth: int, *, proves: bool) -> LinkEvidenceStated:
     text = _text(nth, "e")
     evidence = (Evidence(_link(nth), Span(text, 0, 24)),) if proves else ()
     origin = Origin(_place(nth), CommentId(nth % 3))
-    return EvidenceStated(origin, text, _BY_ANNA, Instant(START + nth), evidence)
+    return LinkEvidenceStated(origin, text, _BY_ANNA, Instant(START + nth), evidence)
 
 
 def _link(nth: int) -> Link:

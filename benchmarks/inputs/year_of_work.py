@@ -10,15 +10,15 @@ from pathlib import Path
 from random import Random
 
 from benchmarks.inputs.sandbox import SPEAKER, Town
-from bot.log.history import Change, Slot, Vote
+from bot.log.history import Change, LogSlot, Vote
 from bot.log.ledger import Ledger
 from bot.log.salts import generate_salt
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
-from bot.record.inbound import SweepDue
-from bot.record.link import Link, LinkDeclared, Origin, Provenance
-from bot.record.observed import AppSeen, Observed
+from bot.record.inbound import ItemRefreshSweepDue
+from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.observed import AppIdentitySeen, DecisionObservations
 from bot.record.payload import Decided, Received
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
 from bot.record.text import Place, Text, make_salted_text
@@ -61,20 +61,20 @@ def write_ledger(path: Path, there: Town, items: int) -> None:
     for repo in store.repositories.values():
         known = RepositorySnapshot(repo.id, RepoName(SPEAKER, repo.name), owner.id, repo.visibility)
         facts.append(RepositoryObserved(known, installation))
-    work, slots = _generate_issues([*store.repositories], owner, start, items), list[Slot]()
+    work, slots = _generate_issues([*store.repositories], owner, start, items), list[LogSlot]()
     for first in range(0, items, BATCH):
         batch, cause = [*islice(work, BATCH)], f"plans:{first}"
         at = Instant(start + YEAR * first // items)
         facts += (fact for _, some in batch for fact in some)
-        observed = Observed(at, AppSeen("ecos", UserId(99), "github.com"), ())
+        observed = DecisionObservations(at, AppIdentitySeen("ecos", UserId(99), "github.com"), ())
         decided = Decided(cause, (), observed, "", RULES_VERSION, tuple(facts), ())
         titles, facts = tuple(title for title, _ in batch), []
         for proposal in (
-            codec.encode(Received(SweepDue(())), cause, titles),
-            codec.encode(decided, cause),
+            codec.encode_as_proposal(Received(ItemRefreshSweepDue(())), cause, titles),
+            codec.encode_as_proposal(decided, cause),
         ):
             slots.append(
-                Slot(
+                LogSlot(
                     Index(len(slots) + 1),
                     Term(1),
                     proposal.kind,
@@ -114,5 +114,8 @@ def _generate_issues(
             earlier.append(at)
         yield (
             title,
-            [ItemObserved(item, ended), *(LinkDeclared(link, Origin(at), right) for link in links)],
+            [
+                ItemObserved(item, ended),
+                *(LinkAddedByCommand(link, Origin(at), right) for link in links),
+            ],
         )

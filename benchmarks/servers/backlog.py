@@ -56,7 +56,9 @@ def _issue(home: Repository, other: Repository, number: int, change: int = 0) ->
     item = ItemSnapshot(at, ItemKind.ISSUE, state, title.id, body.id, by, now, now)
     source = Source(DeliveryId("import"), home.installation, repo, by)
     written = ItemWritten(source, item, ItemChange.OTHER, imported=True)
-    return codec.encode(Received(written), f"import:{repo.id}/{number}/{change}", (title, body))
+    return codec.encode_as_proposal(
+        Received(written), f"import:{repo.id}/{number}/{change}", (title, body)
+    )
 
 
 async def _decided(bot: Bot) -> None:

@@ -61,7 +61,7 @@ async def _write(
     home = bot.state.repositories[item.id.repo]
     source = Source(DeliveryId(cause), home.installation, home.snapshot, item.author)
     written = ItemWritten(source, replace(item, updated_at=wall_clock()), change)
-    await bot.agreement.append([codec.encode(Received(written), cause, texts)])
+    await bot.agreement.append([codec.encode_as_proposal(Received(written), cause, texts)])
 
 
 async def _watch(bot: Bot) -> None:

@@ -21,19 +21,19 @@ from bot.log.memory import MemoryHistory
 from bot.log.port import Fence, Receipt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.record.entry import CommittedEntry, Entry, Proposal
 from bot.record.fact import (
-    EvidenceStated,
     Fact,
-    Imported,
     InstallationObserved,
     ItemObserved,
+    LinkEvidenceStated,
+    RepositoryImportCompleted,
     RepositoryObserved,
 )
 from bot.record.inbound import (
@@ -44,8 +44,8 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.link import Evidence, Link, LinkDeclared, Origin, Provenance
-from bot.record.observed import AppSeen
+from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.record.text import Span
@@ -78,7 +78,7 @@ WEBHOOKS = 300
 HERE, OWNER = InstallationId(7), UserId(5)
 ANNA = Actor(UserId(1), "anna")
 BY_ANNA = Provenance(ANNA.id, ANNA.login, Permission.WRITE)
-APP = AppSeen("ecos", UserId(99), "github.com")
+APP = AppIdentitySeen("ecos", UserId(99), "github.com")
 PAGES = "https://github.com"
 
 
@@ -108,10 +108,14 @@ def event(nth: int) -> Fact:
             text = TextId(f"{nth:064x}")
             link = Link(place(nth), Relation.DEPENDS_ON, place(nth + 1))
             words = (Evidence(link, Span(text, 0, 9)),)
-            return EvidenceStated(Origin(place(nth)), text, BY_ANNA, Instant(START + nth), words)
+            return LinkEvidenceStated(
+                Origin(place(nth)), text, BY_ANNA, Instant(START + nth), words
+            )
         case 4:
             origin = Origin(place(nth), CommentId(nth % 3 + 1))
-            return EvidenceStated(origin, TextId(f"{nth:064x}"), BY_ANNA, Instant(START + nth), ())
+            return LinkEvidenceStated(
+                origin, TextId(f"{nth:064x}"), BY_ANNA, Instant(START + nth), ()
+            )
         case _:
             return ItemObserved(item(nth))
 
@@ -123,7 +127,9 @@ def lived(events: int) -> State:
     facts.apply_fact(state, InstallationObserved(HERE, OWNER, "gerivdb"), Index(1), START)
     for number in range(1, REPOSITORIES + 1):
         facts.apply_fact(state, RepositoryObserved(repository(number), HERE), Index(1), START)
-        facts.apply_fact(state, Imported(RepoId(number), Index(1)), Index(1), START)
+        facts.apply_fact(
+            state, RepositoryImportCompleted(RepoId(number), Index(1)), Index(1), START
+        )
     for nth in range(events):
         facts.apply_fact(state, event(nth), Index(nth + 2), START)
     state.applied = Index(events + 2)
@@ -145,7 +151,7 @@ class Replica:
         self._runs: asyncio.Queue[tuple[CommittedEntry, ...]] = asyncio.Queue()
         self._index = state.applied
         ports = Ports(lambda: self.now, Texts(), self, self)
-        self.context = Context(ports, Pacer(), PAGES, Limits())
+        self.context = WorkerContext(ports, Pacer(), PAGES, ReplicaLimits())
         self.context.state = state
         around = GatherDependencies(
             lambda: self.context.state, lambda: os.urandom(16), "github.com", APP
@@ -223,10 +229,12 @@ async def rolled_up(children: int) -> Measures:
         closed = ItemState.CLOSED if number % 3 == 0 else ItemState.OPEN
         facts.apply_fact(state, ItemObserved(item(number, child, closed)), Index(1), START)
         link = Link(child, Relation.PART_OF, plan)
-        facts.apply_fact(state, LinkDeclared(link, None, BY_ANNA, START), Index(1), START)
+        facts.apply_fact(state, LinkAddedByCommand(link, None, BY_ANNA, START), Index(1), START)
         if number % 5 == 0:
             waits = Link(child, Relation.DEPENDS_ON, IssueId(RepoId(1), number - 1))
-            facts.apply_fact(state, LinkDeclared(waits, None, BY_ANNA, START), Index(1), START)
+            facts.apply_fact(
+                state, LinkAddedByCommand(waits, None, BY_ANNA, START), Index(1), START
+            )
     words = {TextId("title"): "A title of about forty code points, no more"}
     state, spent = state.to_persistent(), []
     for _ in range(5):

@@ -26,7 +26,7 @@ from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.config.group import EtcdAddress
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519Keys, derive_public_key
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Outage
 from bot.log.ledger import Ledger
@@ -133,7 +133,9 @@ def _pbft(
 
 def _mesh(me: ReplicaId, certificate: Path, addresses: list[str]) -> Mesh:
     mesh = Mesh("bench", me, TlsCredentials.read(certificate))
-    mesh.set_expected_members({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
+    mesh.update_connections_and_revocations(
+        {f"m{nth}": one for nth, one in enumerate(addresses)}, ()
+    )
     return mesh
 
 
@@ -163,7 +165,7 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
         proposer = OfPbft(pbft)
     else:
         mesh = _mesh(to_replica_id(me), folder / f"m{position}.pem", addresses)
-        voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
+        voters = MajorityQuorum(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
         membership = MemberBootstrap(
             me, Configuration(JointMajority(voters)), fresh=ledger.get_vote().member is None
         )

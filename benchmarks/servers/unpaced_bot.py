@@ -9,7 +9,7 @@ from pathlib import Path
 import structlog
 
 from benchmarks.servers.run import until_told
-from bot.app import Timeouts
+from bot.app import ReplicaTimeouts
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits
@@ -18,7 +18,7 @@ from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Duration
 
 ENDLESS = 10**9
-UNPACED = Timeouts(
+UNPACED = ReplicaTimeouts(
     github=replace(
         RateLimits(),
         points_per_minute=ENDLESS,

@@ -15,7 +15,7 @@ MAX_WAIT_SECONDS = 600
 """The longest time for which a call may ask to wait for news."""
 
 
-class Option(NamedTuple):
+class CommandLineOption(NamedTuple):
     """An annotation that says how a field appears on the command line.
 
     There a required field is an argument, and an annotated one is an option.
@@ -40,7 +40,7 @@ def get_wait_seconds(params: object) -> int:
     return getattr(params, "wait", 0) if isinstance(params, Arguments) else 0
 
 
-class Overlap(TypedDict):
+class PathOverlap(TypedDict):
     """Says that the ``holder`` of another ``item`` changes some of the same ``paths`` as the caller."""
 
     item: str
@@ -72,7 +72,7 @@ class ItemRow(TypedDict, total=False):
     reasons: list[str]
     offered_to: str
     offered_until: str
-    overlaps: list[Overlap]
+    overlaps: list[PathOverlap]
 
 
 class Outcome(ItemRow, total=False):
@@ -127,25 +127,31 @@ class StatusReport(ItemRow):
     """The number of further links that ``links`` does not list."""
 
 
-class Named(Struct, frozen=True):
+class NameArguments(Struct, frozen=True):
     name: str
 
 
 class JobId(Struct, frozen=True):
-    name: Annotated[str, Option(metavar="ID")]
+    name: Annotated[str, CommandLineOption(metavar="ID")]
 
 
 class TokenRow(Struct, frozen=True):
-    """The ``Grant`` of a token, with its user and repository named as people write them."""
+    """The ``ApiTokenGrant`` of a token, with its user and repository named as people write them."""
 
     name: str
-    everything: Annotated[bool, Option("Reads all events.")] = False
-    user: Annotated[str | None, Option("Reads what this GitHub user may see.", "LOGIN")] = None
-    repository: Annotated[
-        str | None, Option("Reads what may be named in this repository.", "REPO")
+    everything: Annotated[bool, CommandLineOption("Reads all events.")] = False
+    user: Annotated[
+        str | None, CommandLineOption("Reads what this GitHub user may see.", "LOGIN")
     ] = None
-    queues: Annotated[tuple[str, ...], Option("Takes such jobs.", None, "--work", QUEUES)] = ()
-    stream: Annotated[bool, Option(f"Also publish them in Redis, as {EVENTS_TOPIC}:NAME.")] = False
+    repository: Annotated[
+        str | None, CommandLineOption("Reads what may be named in this repository.", "REPO")
+    ] = None
+    queues: Annotated[
+        tuple[str, ...], CommandLineOption("Takes such jobs.", None, "--work", QUEUES)
+    ] = ()
+    stream: Annotated[
+        bool, CommandLineOption(f"Also publish them in Redis, as {EVENTS_TOPIC}:NAME.")
+    ] = False
     agent: bool = False
 
 
@@ -157,7 +163,10 @@ class TakeJob(Struct, frozen=True):
 
 
 class Signed(Struct, frozen=True, kw_only=True):
-    """The base class for arguments that say which operator sent them."""
+    """The base class for arguments that carry the login of the operator who sent them.
+
+    No cryptographic signature is involved.
+    """
 
     operator: str = ""
     """The operator's login on the bot's machine, for the log."""
@@ -174,7 +183,7 @@ class AskGitHub(Struct, frozen=True):
     installation: int | None
 
 
-class Unpark(Signed, frozen=True):
+class UnparkArguments(Signed, frozen=True):
     unpark: str
     verdict: Literal["retry", "drop"]
 
@@ -188,7 +197,7 @@ class LeaveThread(Struct, frozen=True):
     """The arguments of the operation by which the operator makes ecos leave an item's thread."""
 
     leave: str
-    """A ``ThreadLeft``, encoded as in the log."""
+    """A ``LeaveThreadRequested``, encoded as in the log."""
 
 
 class ActResult(TypedDict, total=False):

@@ -16,9 +16,13 @@ from bot.state.feature_tables.approvals import (
     is_agent_account,
     list_bot_editors,
 )
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
-from bot.text.hidden_text import mark_block_quotes, strip_hidden_text, strip_invisible_characters
+from bot.text.hidden_text import (
+    mark_block_quotes_as_untrusted,
+    strip_hidden_text,
+    strip_invisible_characters,
+)
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
@@ -68,7 +72,7 @@ class AttributedText:
         if not self.markdown:  # GitHub prints all of it, as it does code
             return strip_invisible_characters(self.source)
         visible = strip_hidden_text(self.source)
-        return mark_block_quotes(visible) if self.readable else visible
+        return mark_block_quotes_as_untrusted(visible) if self.readable else visible
 
     def get_readable_text(self) -> str | None:
         """Return the text without its hidden parts, or None if the agent may not read it or it was erased."""
@@ -101,7 +105,7 @@ class TextTrustChecker(ABC):
         """Return the permission that ``user`` has in ``repo``. Raises Outage."""
 
     async def attribute_text(
-        self, content: str | None, writer: Actor | Holder | None, repo: RepoId
+        self, content: str | None, writer: Actor | ClaimHolder | None, repo: RepoId
     ) -> AttributedText:
         """Label ``content`` with its author, and decide whether agents may read it.
 
@@ -111,7 +115,7 @@ class TextTrustChecker(ABC):
         """
         if writer is None:
             return AttributedText(content, "", "outsider", readable=False)
-        if isinstance(writer, Holder):
+        if isinstance(writer, ClaimHolder):
             return AttributedText(
                 content, str(writer), "agent" if writer.agent else "maintainer", True
             )

@@ -13,7 +13,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.inputs import command_answer, name_lookup
 from bot.orchestrator.runtime.ports import Ports
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.link import Origin, Provenance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, list_bot_editors
@@ -21,16 +21,16 @@ from bot.state.feature_tables.claims import (
     CLAIMS,
     TERMINAL_HOLDER,
     Claim,
-    Holder,
+    ClaimHolder,
     find_taken_reason,
 )
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.mentions import parse_reference
+from bot.text.mentions import parse_single_item_reference
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.work.reasons import StatusReason
-from bot.work.status import Work
+from bot.work.status import WorkModel
 from bot.work.texts import render_reason
 
 NO_USER_ID = UserId(-1)
@@ -43,8 +43,8 @@ ITEM_REFERENCE_ADVICE = "write REPO#12, owner/repo#12 or its URL"
 class Caller(TextTrustChecker):
     """Whoever calls an operation, such as an agent, a worker or the terminal, with the repositories that it may use."""
 
-    grant: Grant
-    holder: Holder
+    grant: ApiTokenGrant
+    holder: ClaimHolder
     sees: frozenset[RepoId]
     """The repositories that the caller may see. Others do not exist for it."""
     works: frozenset[RepoId]
@@ -58,9 +58,9 @@ class Caller(TextTrustChecker):
     def state(self) -> State:
         return self.access.state()
 
-    def build_work_model(self) -> Work:
+    def build_work_model(self) -> WorkModel:
         """Return the model of work, limited to the repositories that the caller may see."""
-        return Work(self.state, self.sees.__contains__, self.ports.now())
+        return WorkModel(self.state, self.sees.__contains__, self.ports.now())
 
     def resolve_item(self, reference: str) -> IssueId:
         """Return the item that a reference such as ``REPO#12`` names.
@@ -75,7 +75,7 @@ class Caller(TextTrustChecker):
             for table in (state.names, state.former)
         )
         grammar = name_lookup.get_thread_grammar(state, state.app, None) if state.app else None
-        mention = parse_reference(reference.strip(), 0, grammar) if grammar else None
+        mention = parse_single_item_reference(reference.strip(), 0, grammar) if grammar else None
         resolved = (
             name_lookup.look_up_mention(mention, None, state) if mention and mention.repo else None
         )
@@ -144,7 +144,7 @@ class Caller(TextTrustChecker):
         row["url"] = f"{self.ports.pages}/{path}"
         return row
 
-    def describe_status(self, item: IssueId, work: Work | None = None) -> ItemRow:
+    def describe_status(self, item: IssueId, work: WorkModel | None = None) -> ItemRow:
         """Describe the status of ``item`` and who has taken it, without the token of the claim."""
         taken_by = find_taken_reason(item, self.state)
         claim = CLAIMS.of(self.state).get(item)
@@ -219,7 +219,7 @@ def list_agent_claims(
     }
 
 
-async def build_caller(grant: Grant, access: RepositoryAccess, ports: Ports) -> Caller:
+async def build_caller(grant: ApiTokenGrant, access: RepositoryAccess, ports: Ports) -> Caller:
     """Build the caller for ``grant``, with the repositories that it may see and work in.
 
     Raises UserMistake for an agent that is unknown or not confirmed, and Outage.
@@ -227,7 +227,7 @@ async def build_caller(grant: Grant, access: RepositoryAccess, ports: Ports) -> 
     if grant.queues:  # a worker
         return Caller(
             grant=grant,
-            holder=Holder(),
+            holder=ClaimHolder(),
             sees=frozenset(),
             works=frozenset(),
             access=access,
@@ -254,5 +254,7 @@ async def build_caller(grant: Grant, access: RepositoryAccess, ports: Ports) -> 
         frozenset(repo for repo, role in roles.items() if role.is_at_least(needed))
         for needed in (Permission.READ, Permission.TRIAGE)
     )
-    holder = Holder(agent.name, user.login if user else agent.bot or "", instance=grant.instance)
+    holder = ClaimHolder(
+        agent.name, user.login if user else agent.bot or "", instance=grant.instance
+    )
     return Caller(grant=grant, holder=holder, sees=sees, works=works, access=access, ports=ports)

@@ -6,17 +6,17 @@ from contextlib import suppress
 
 from bot.api.caller import build_caller, list_agent_claims
 from bot.api.masking import mask_incoming
-from bot.api.operation import HandlerParts, Operation, Params, Result, Right
+from bot.api.operation import CallerRight, HandlerParts, Operation, Params, Result
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS, append_with_retry
 from bot.orchestrator.runtime.ports import Ports
 from bot.record import codec
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.inbound import FeatureInbound
 from bot.record.message import Message
-from bot.record.payload import Done, Failed, ParkedChoice, Received, Unparked
+from bot.record.payload import Done, Failed, Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
 from bot.replica import Replica
 from bot.state.feature_tables.claims import Claim
@@ -40,7 +40,7 @@ class OperationRunner:
     """Returns the fingerprints of the secrets of the runner that works on an issue."""
 
     async def run(
-        self, operation: Operation[Params, Result], grant: Grant, params: Params
+        self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
     ) -> Result:
         """Run ``operation`` for ``grant``, which must already be known to have the operation's right. Raises
         UserMistake or Outage.
@@ -52,15 +52,15 @@ class OperationRunner:
         except Outage:  # the rights of the agent are not known, but it is alive
             await self.renew(list_agent_claims(grant.name, self.access.state(), grant.instance))
             raise
-        if operation.right is Right.AGENT and operation.local:
+        if operation.right is CallerRight.AGENT and operation.local:
             with suppress(Outage, TimeoutError):  # it works without the log
                 await wait_for(self.renew(caller.list_own_claims()), OPTIONAL_CATCH_UP_SECONDS)
-        elif operation.right is Right.AGENT:
+        elif operation.right is CallerRight.AGENT:
             await self.renew(caller.list_own_claims())
         return await operation.handler(self.parts)(caller, params)
 
     async def _run_with_issue_token(
-        self, operation: Operation[Params, Result], grant: Grant, params: Params
+        self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
     ) -> Result:
         """Run ``operation`` for a token that is limited to one issue, with the secrets in its texts masked.
 
@@ -95,7 +95,7 @@ class Calls:
     ) -> tuple[str, Sequence[Message]]:
         """Write ``inbound`` into the log, and wait for the decision about it.
 
-        Return the call's cause, and the messages of the ``OperatorAnswered`` that a rule must give it.
+        Return the call's cause, and the messages of the ``TerminalCommandAnswered`` that a rule must give it.
         """
         cause = f"call:{self.salt().hex()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
@@ -107,7 +107,9 @@ class Calls:
 
     async def submit(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
         """Write ``inbound`` into the log under ``cause``, without waiting for the decision."""
-        await append_with_retry(self.ports.log, codec.encode(Received(inbound), cause, texts))
+        await append_with_retry(
+            self.ports.log, codec.encode_as_proposal(Received(inbound), cause, texts)
+        )
 
     def list_outcomes(self, cause: str) -> Iterator[Done | str]:
         """List how the writes of ``cause`` have ended so far: each with its receipt, or why it was given up."""
@@ -117,7 +119,7 @@ class Calls:
                     yield receipt
                 case Failed(reason=reason, retry_at=None):
                     yield reason
-                case Unparked(verdict=ParkedChoice.DROP):
+                case Unparked(verdict=UnparkChoice.DROP):
                     yield "the operator dropped the call"
                 case _:
                     pass

@@ -8,7 +8,7 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment
-from bot.github.objects import NOBODY, Account, to_actor, to_instant
+from bot.github.objects import NOBODY, GitHubAccount, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import find_marker
 from bot.record.snapshots import Actor
@@ -64,7 +64,7 @@ class CommentThread:
     """Which comments are missing, or why. It is None if the thread is complete."""
 
 
-def is_worth_reading(state: State, author: Account | None, body: str | None) -> bool:
+def is_worth_reading(state: State, author: GitHubAccount | None, body: str | None) -> bool:
     """Tell whether an agent should read a text: not what ecos wrote, nor a mere command."""
     words = (body or "").strip()
     if state.app and to_actor(author).id == state.app.user:

@@ -21,7 +21,7 @@ from uvicorn.server import ServerState
 
 from bot.frozen import dataclass
 from bot.system.files import get_open_file_limit
-from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, Quota, get_client_address
+from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, ClientQuota, get_client_address
 
 STREAMING_SCOPE_KEY = "ecos.streams"
 """The key that marks the ASGI scope of a stream or a waiting call.
@@ -34,7 +34,7 @@ These have their own limits, and do not use up the connections that webhooks nee
 class ConnectionLimits:
     """The limits for the HTTP connections of one server."""
 
-    connections: Quota
+    connections: ClientQuota
     timeout: float = 20.0
     """The seconds to wait for a client. GitHub itself waits for 10 seconds."""
     header: int = 32 * 1024
@@ -46,7 +46,7 @@ def build_default_limits() -> ConnectionLimits:
 
     The ledger, crews and calls to GitHub need some files, too.
     """
-    return ConnectionLimits(Quota(in_all=min(512, get_open_file_limit() // 2), by_address=64))
+    return ConnectionLimits(ClientQuota(in_all=min(512, get_open_file_limit() // 2), by_address=64))
 
 
 class LimitedConnection(HttpToolsProtocol):

@@ -11,7 +11,7 @@ from bot.api.rpc.client import build_unreachable_error, convert_httpx_response, 
 from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
-from bot.messaging.events.event import Event
+from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.formats import CLOUD_EVENTS
 
 READ_TIMEOUT_SECONDS = 60.0
@@ -23,7 +23,7 @@ RETRY_DELAY_SECONDS = 1.0
 class EventFollower:
     """Reads events from the bot or the bus, and passes each to ``handle``."""
 
-    handle: Callable[[Event], None]
+    handle: Callable[[FeedEvent], None]
     warn: Callable[[str], None]
     follow: bool
     """Whether to keep waiting for new events. The follower then reports an outage to ``warn``, and tries again."""

@@ -20,13 +20,13 @@ from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES
-from bot.messaging.events.event import Event, parse_event_types
+from bot.messaging.events.event import FeedEvent, parse_event_types
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.events.formats import EventFormat, get_format
 from bot.messaging.events.inbox import get_inbox_name
 from bot.messaging.events.reader import CURSOR_BEGINNING, EventReader, UnknownCursor
 from bot.messaging.group import ReplicaGroup
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.system.files import get_open_file_limit
 from bot.webhooks.request_body import BodyRefused, Disconnected
 
@@ -60,7 +60,7 @@ class EventStreamEndpoint:
         self,
         feed: EventFeed,
         access: RepositoryAccess,
-        authenticate: Callable[[Request], Grant],
+        authenticate: Callable[[Request], ApiTokenGrant],
         group: ReplicaGroup,
     ) -> None:
         """Create the endpoint. ``authenticate`` returns the grant of a request, or raises Refused."""
@@ -70,7 +70,7 @@ class EventStreamEndpoint:
         self._authenticate = authenticate
         self._max_readers = min(MAX_READERS, get_open_file_limit() // 4)
         self._closed = False
-        self._encoded_events: dict[str, tuple[Event, EventFormat, bytes]] = {}
+        self._encoded_events: dict[str, tuple[FeedEvent, EventFormat, bytes]] = {}
         self.readers = Counter[str]()
         """The number of connected readers, by the name of their token."""
 
@@ -97,7 +97,7 @@ class EventStreamEndpoint:
             answer = JSONResponse({"error": str(error)}, status, HEADERS_BY_STATUS.get(status))
             await answer(scope, receive, send)
 
-    def _admit_reader(self, request: Request) -> Grant:
+    def _admit_reader(self, request: Request) -> ApiTokenGrant:
         """Return the grant of ``request``. Raises Refused if its token may not read events, or there are too
         many readers.
         """
@@ -114,7 +114,7 @@ class EventStreamEndpoint:
             raise BodyRefused(429, f"{self._max_readers} readers are connected already")
         return grant
 
-    async def _parse_subscription(self, request: Request, grant: Grant) -> _Subscription:
+    async def _parse_subscription(self, request: Request, grant: ApiTokenGrant) -> _Subscription:
         query = request.query_params
         if unknown := {*query}.difference(_QUERY_PARAMETERS):
             parameter_names = ", ".join(_QUERY_PARAMETERS)
@@ -146,7 +146,7 @@ class EventStreamEndpoint:
         follows = follow == "true" and request.method != "HEAD"
         return _Subscription(request, reader, await reader.seek(cursor), format_, follows)
 
-    async def _send_stream(self, request: Request, grant: Grant, send: Send) -> None:
+    async def _send_stream(self, request: Request, grant: ApiTokenGrant, send: Send) -> None:
         subscription = await self._parse_subscription(request, grant)
         await send({"type": "http.response.start", "status": 200, "headers": _HEADERS})
         end = b"event: end\ndata: no more events at present\n\n"
@@ -183,7 +183,7 @@ class EventStreamEndpoint:
                 return
         raise Outage("ecos stops")
 
-    def _encode_event(self, event: Event, format_: EventFormat) -> bytes:
+    def _encode_event(self, event: FeedEvent, format_: EventFormat) -> bytes:
         """Encode ``event`` as a server-sent event. The result is cached, since most readers get the same
         newest events.
         """

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from bot.api import arguments as types
-from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
+from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, TokenRow
 from bot.api.caller import Caller
 from bot.api.operator import INVALID_REQUEST_TEXT
 from bot.errors import BrokenInvariant, Outage, UserMistake
@@ -16,21 +16,26 @@ from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import get_topic_name
 from bot.messaging.jobs.board import Take
-from bot.messaging.jobs.worker import CLAIM_WAIT_SECONDS, Claimed, Reported, ReportReply
+from bot.messaging.jobs.worker import (
+    CLAIM_WAIT_SECONDS,
+    JobClaimResponse,
+    ReportReply,
+    ReportWithQueue,
+)
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
-from bot.messaging.service import Messaging
+from bot.messaging.service import MessagingService
 from bot.messaging.tokens import OPERATOR_GRANT, validate_token_name
 from bot.orchestrator.inputs.quoted_input import add_terminal_line
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.record import codec
-from bot.record.clients import Grant
-from bot.record.inbound import OperatorSpoke
-from bot.record.leaving import ThreadLeft
+from bot.record.clients import ApiTokenGrant
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.leaving import LeaveThreadRequested
 from bot.record.message import MistakeNoted
-from bot.record.payload import Erased, ParkedChoice, Received, Unparked
+from bot.record.payload import Received, TextsErased, UnparkChoice, Unparked
 from bot.replica import Replica
 from bot.system.tasks import wait_for
 from bot.vocabulary import InstallationId, TextId
@@ -73,7 +78,7 @@ async def report_item_status(caller: Caller, params: types.Status) -> types.Stat
 class MessagingHandlers:
     """Handles the operations on tokens, and those on the jobs of workers."""
 
-    messaging: Messaging
+    messaging: MessagingService
 
     async def add_token(self, _: Caller, row: TokenRow) -> str:
         messaging = self.messaging
@@ -86,7 +91,7 @@ class MessagingHandlers:
             if row.repository
             else None
         )
-        grant = Grant(
+        grant = ApiTokenGrant(
             name=row.name,
             everything=row.everything,
             user=user,
@@ -102,7 +107,7 @@ class MessagingHandlers:
     async def list_tokens(self, _: Caller, __: Nothing) -> list[TokenRow]:
         return [self._describe_token(grant) for grant in self.messaging.tokens.list_grants()]
 
-    def _describe_token(self, grant: Grant) -> TokenRow:
+    def _describe_token(self, grant: ApiTokenGrant) -> TokenRow:
         user = grant.user.login if grant.user else None
         repository = None
         if grant.repository is not None:
@@ -118,7 +123,7 @@ class MessagingHandlers:
             agent=grant.agent,
         )
 
-    async def revoke_token(self, _: Caller, named: Named) -> Nothing:
+    async def revoke_token(self, _: Caller, named: NameArguments) -> Nothing:
         grant = await self.messaging.tokens.revoke(named.name)
         try:
             if grant.stream:
@@ -140,7 +145,7 @@ class MessagingHandlers:
     async def list_worker_queues(self, worker: Caller, _: Nothing) -> list[str]:
         return [*worker.grant.queues]
 
-    async def take_job(self, worker: Caller, params: types.TakeJob) -> Claimed:
+    async def take_job(self, worker: Caller, params: types.TakeJob) -> JobClaimResponse:
         _check_queue_access(worker.grant, params.queue)
         validate_token_name(params.host)
         taker = WorkerInfo(f"{worker.grant.name}@{params.host}")
@@ -149,12 +154,12 @@ class MessagingHandlers:
             Take(params.queue, taker, wait, params.version)
         )
 
-    async def report_on_job(self, worker: Caller, job_report: Reported) -> ReportReply:
+    async def report_on_job(self, worker: Caller, job_report: ReportWithQueue) -> ReportReply:
         _check_queue_access(worker.grant, job_report.queue)
         return await self.messaging.board.report_progress(job_report)
 
 
-def _check_queue_access(grant: Grant, queue: str) -> None:
+def _check_queue_access(grant: ApiTokenGrant, queue: str) -> None:
     if queue not in grant.queues:
         raise UserMistake(f"this token is for {' and '.join(grant.queues)} only")
 
@@ -173,7 +178,9 @@ class OperatorHandlers:
         """Write a command from the terminal into the log, wait for the decision, and return the reply."""
         cause = f"terminal:{uuid.uuid4()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
-        proposal = codec.encode(Received(OperatorSpoke(line.operator, line.words)), cause)
+        proposal = codec.encode_as_proposal(
+            Received(TerminalCommandSubmitted(line.operator, line.words)), cause
+        )
         try:
             await self.ports.log.append([proposal])
             messages = await wait_for(answer, ANSWER_TIMEOUT_SECONDS)
@@ -203,28 +210,33 @@ class OperatorHandlers:
     async def report_figures(self, _: Caller, __: Nothing) -> JsonObject:
         return {**self.figures()}
 
-    async def unpark(self, _: Caller, params: types.Unpark) -> ActResult:
+    async def unpark(self, _: Caller, params: types.UnparkArguments) -> ActResult:
         """Record the operator's choice to retry or drop a parked cause. Raises UserMistake if it is not parked."""
         cause = params.unpark
         waiting = self.replica.state.waiting.get(params.unpark)
         if waiting is None or waiting.parked is None:
             raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
-        unparked = Unparked(cause, ParkedChoice(params.verdict), params.operator)
-        await self.ports.log.append([codec.encode(unparked, cause)])
+        unparked = Unparked(cause, UnparkChoice(params.verdict), params.operator)
+        await self.ports.log.append([codec.encode_as_proposal(unparked, cause)])
         return {"text": f"{cause}: {params.verdict}", "done": True}
 
     async def erase_texts(self, _: Caller, params: types.EraseTexts) -> ActResult:
-        erased = Erased(tuple(map(TextId, params.erase)), f"{params.operator}: {params.why}")
-        await self.ports.log.append([codec.encode(erased, f"terminal:{uuid.uuid4()}")])
+        erased = TextsErased(tuple(map(TextId, params.erase)), f"{params.operator}: {params.why}")
+        await self.ports.log.append([codec.encode_as_proposal(erased, f"terminal:{uuid.uuid4()}")])
         return {"done": True}
 
-    async def leave_thread(self, _: Caller, params: types.LeaveThread) -> ActResult:
+    async def record_thread_left(self, _: Caller, params: types.LeaveThread) -> ActResult:
+        """Append a ``LeaveThreadRequested`` to the log, which makes ecos clean up after itself in that thread.
+
+        The rules then delete the listed replies and reactions of ecos, except replies that a person has
+        edited. Raises UserMistake if ``params.leave`` is not an encoded ``LeaveThreadRequested``.
+        """
         try:
-            thread_left = codec.load(ThreadLeft, params.leave.encode())
+            thread_left = codec.decode_document(LeaveThreadRequested, params.leave.encode())
         except BrokenInvariant as error:
             advice = "leave needs an item, its replies and its reactions"
             raise UserMistake(f"{advice}: {error}") from None
         await self.ports.log.append(
-            [codec.encode(Received(thread_left), f"terminal:{uuid.uuid4()}")]
+            [codec.encode_as_proposal(Received(thread_left), f"terminal:{uuid.uuid4()}")]
         )
         return {"done": True}

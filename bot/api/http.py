@@ -13,7 +13,7 @@ from bot.api.arguments import get_wait_seconds
 from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.errors import Outage
 from bot.messaging.group import ReplicaGroup
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected
 
 Result = TypeVar("Result")
@@ -66,8 +66,11 @@ async def catch_up_with_group(
 
 
 async def authenticate_sender(
-    group: ReplicaGroup, request: Request, authenticate: Callable[[Request], Grant], seconds: float
-) -> Grant:
+    group: ReplicaGroup,
+    request: Request,
+    authenticate: Callable[[Request], ApiTokenGrant],
+    seconds: float,
+) -> ApiTokenGrant:
     """Return the grant of ``request`` before its body is read. If it is refused, catch up with the group and
     try once more.
 

@@ -4,8 +4,8 @@ from collections.abc import Callable, Mapping, Sequence
 
 from bot.api.operation import Params
 from bot.record.plain import from_plain, to_plain
-from bot.text.fingerprints import Fingerprint, find_fingerprinted_values
-from bot.text.secrets import SecretScanner, extract_secrets
+from bot.text.fingerprints import Fingerprint, find_secrets_by_fingerprint
+from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 MASKED_FIELDS = ("text", "title", "body", "note", "question")
 """The arguments with free text, in which secrets are masked.
@@ -16,7 +16,7 @@ The other arguments name things, and a repository may have the same name as a we
 
 def mask_outgoing(params: Params, environment: Mapping[str, str]) -> Params:
     """Mask the secrets in ``params`` on the agent's machine, where its environment variables have their values."""
-    return _mask_texts(params, SecretScanner(extract_secrets(environment)).mask)
+    return _mask_texts(params, SecretScanner(extract_secrets_from_variables(environment)).mask)
 
 
 def mask_incoming(params: Params, fingerprints: Sequence[Fingerprint]) -> Params:
@@ -25,7 +25,8 @@ def mask_incoming(params: Params, fingerprints: Sequence[Fingerprint]) -> Params
     This covers agents that call the bot directly, or hide their variables from ``ecos``.
     """
     return _mask_texts(
-        params, lambda text: SecretScanner(find_fingerprinted_values(text, fingerprints)).mask(text)
+        params,
+        lambda text: SecretScanner(find_secrets_by_fingerprint(text, fingerprints)).mask(text),
     )
 
 

@@ -21,7 +21,7 @@ from bot.api.http import (
 )
 from bot.api.mcp_request import McpRequest, ProtocolError, parse_mcp_request
 from bot.api.mcp_server import SESSION_HEADER, McpPeer, McpReply, McpServer, build_error_reply
-from bot.api.operation import Right, Tool, select_issue_token_tools
+from bot.api.operation import CallerRight, Tool, select_issue_token_tools
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, OperationRunner, has_right
 from bot.config.messaging import (
@@ -35,7 +35,7 @@ from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.tokens import TokenManager
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 REQUEST_TOO_LARGE_TEXT = (
@@ -129,7 +129,7 @@ class McpEndpoint:
         if request.method != "POST":
             raise BodyRefused(405, "use POST: this is streamable HTTP without sessions")
 
-    def _authenticate_agent(self, request: Request) -> Grant:
+    def _authenticate_agent(self, request: Request) -> ApiTokenGrant:
         try:
             grant = self.tokens.authenticate(request, self.operator.is_from_terminal)
         except BodyRefused:
@@ -138,7 +138,7 @@ class McpEndpoint:
                 "the agent's token is missing, wrong or revoked: send `Authorization: Bearer TOKEN`; "
                 "`ecos agent add` makes one",
             ) from None
-        if not has_right(grant, Right.AGENT):
+        if not has_right(grant, CallerRight.AGENT):
             raise BodyRefused(403, "this needs the token of an agent: `ecos agent add` makes one")
         return grant
 

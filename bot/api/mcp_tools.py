@@ -6,7 +6,7 @@ from typing import Any
 import msgspec
 
 from bot.api.arguments import JsonObject
-from bot.api.operation import Effect, Tool
+from bot.api.operation import OperationEffect, Tool
 from bot.errors import UserMistake
 from bot.record.plain import from_plain
 
@@ -38,8 +38,8 @@ def describe_tool(tool: Tool[Any, Any]) -> JsonObject:
         "outputSchema": build_output_schema(tool),
         "annotations": {
             "title": title,  # where clients before 2025-06-18 look for it
-            "readOnlyHint": tool.effect is Effect.READS,
-            "destructiveHint": tool.effect is Effect.IRREVERSIBLE,
+            "readOnlyHint": tool.effect is OperationEffect.READS,
+            "destructiveHint": tool.effect is OperationEffect.IRREVERSIBLE,
             "idempotentHint": tool.is_repeatable,
             "openWorldHint": tool.open_world,
         },

@@ -22,7 +22,7 @@ Handler = Callable[["Caller", Params], Awaitable[Result]]
 """The function that does the work of an operation. It may raise UserMistake or Outage."""
 
 
-class Right(Enum):
+class CallerRight(Enum):
     """Who may call an operation. Each value says what a refused caller lacks. The terminal also has the right
     of agents.
     """
@@ -34,7 +34,7 @@ class Right(Enum):
     WORKER = "a token from `ecos token add NAME --work crews`"
 
 
-class Effect(Enum):
+class OperationEffect(Enum):
     """What an operation changes, which decides whether it is safe to repeat."""
 
     READS = auto()
@@ -61,8 +61,8 @@ class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
     result: type[Result]
     handler: Callable[[HandlerParts], Handler[Params, Result]]
     """Imports and returns the function that does the work."""
-    effect: Effect = Effect.CHANGES
-    right: Right = Right.TERMINAL
+    effect: OperationEffect = OperationEffect.CHANGES
+    right: CallerRight = CallerRight.TERMINAL
     local: bool = False
     """Whether the operation works without a majority of the group."""
     slow: bool = False
@@ -72,7 +72,7 @@ class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
 
     @property
     def is_repeatable(self) -> bool:
-        return self.effect in (Effect.READS, Effect.IDEMPOTENT)
+        return self.effect in (OperationEffect.READS, OperationEffect.IDEMPOTENT)
 
 
 class Tool(Operation[Params, Result], frozen=True):
@@ -81,7 +81,7 @@ class Tool(Operation[Params, Result], frozen=True):
     A tool returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.
     """
 
-    right: Right = Right.AGENT
+    right: CallerRight = CallerRight.AGENT
     title: str = ""
     """The name that a client shows to people."""
     open_world: bool = False

@@ -13,7 +13,7 @@ from bot.api.operation import Operation
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
 from bot.frozen import dataclass
-from bot.messaging.service import Messaging
+from bot.messaging.service import MessagingService
 from bot.webhooks.endpoint import WebhookEndpoint
 
 WEBHOOKS_PATH = "/webhooks"
@@ -33,7 +33,7 @@ def build_operator_routes(health: HealthEndpoints, operator: OperatorEndpoint) -
 
 
 def build_messaging_routes(
-    messaging: Messaging,
+    messaging: MessagingService,
     operator: OperatorEndpoint,
     operations: Iterable[Operation[Any, Any]],
     run_operation: OperationRunner,

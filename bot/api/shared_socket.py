@@ -11,7 +11,7 @@ _LOOK = 0.02
 
 
 @dataclass(frozen=True, slots=True)
-class Shared:
+class SharedSocket:
     """A socket on which all members accept connections, so a dead or frozen one gets none. Unlike behind a proxy, they
     see the address of the client. ``token``: the terminal's. ``dashboard``: a second such socket.
     """

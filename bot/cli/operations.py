@@ -12,7 +12,7 @@ from typing import Annotated, Any, TypeVar, Union, get_args, get_origin, get_typ
 
 import click
 
-from bot.api.arguments import Option, build_failure
+from bot.api.arguments import CommandLineOption, build_failure
 from bot.api.operation import Operation, Params, Result
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_json, wants_json
@@ -28,17 +28,18 @@ MAX_INPUT_CHARS = 30_000
 
 
 def build_click_parameters(params: type) -> Iterator[click.Parameter]:
-    """Yield a click argument or option for each field of the class ``params`` that is required or has an ``Option``."""
+    """Yield a click argument or option for each field of ``params`` that is required or a ``CommandLineOption``."""
     hints = get_type_hints(params, include_extras=True)
     for name, field in signature(params).parameters.items():
         kind, annotations = _unwrap_type_hint(hints[name])
         option = next(
-            (annotation for annotation in annotations if isinstance(annotation, Option)), None
+            (annotation for annotation in annotations if isinstance(annotation, CommandLineOption)),
+            None,
         )
         required = field.default is field.empty
         if option is None and not required:
             continue
-        option = option or Option()
+        option = option or CommandLineOption()
         settings: dict[str, Any] = {
             "metavar": option.metavar,
             "type": _choose_click_type(kind, option, annotations),
@@ -64,7 +65,7 @@ def _unwrap_type_hint(hint: Any) -> tuple[Any, list[object]]:
     return kind, annotations + rest if origin is Annotated else annotations
 
 
-def _choose_click_type(kind: type, option: Option, annotations: list[Any]) -> Any:
+def _choose_click_type(kind: type, option: CommandLineOption, annotations: list[Any]) -> Any:
     if kind is int:
         limits = next((annotation for annotation in annotations if hasattr(annotation, "ge")), None)
         return click.IntRange(limits.ge, limits.le) if limits else int

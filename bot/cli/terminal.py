@@ -16,7 +16,7 @@ from bot.errors import UserMistake
 from bot.system.terminal import has_terminal
 
 if TYPE_CHECKING:
-    from bot.cli.output.redaction import Redaction
+    from bot.cli.output.redaction import SecretRedactor
 
 CommandParams = ParamSpec("CommandParams")
 CommandResult = TypeVar("CommandResult")
@@ -42,7 +42,7 @@ class Terminal:
         self.environment: Mapping[str, str] = normalize_environment(environment)
         """The environment variables, without those of the settings file."""
         self._settings = self.environment
-        self._redaction: Redaction | None = None
+        self._redaction: SecretRedactor | None = None
 
     def load_settings(self) -> Mapping[str, str]:
         """Return the environment merged with the settings file. Raises Misconfigured if that file cannot be used."""
@@ -72,12 +72,12 @@ class Terminal:
             self.environment = normalize_environment(extended_environment)
 
     @property
-    def redaction(self) -> "Redaction":
+    def redaction(self) -> "SecretRedactor":
         """The filter that hides secrets in output. It knows the secrets of all settings that were read."""
         if self._redaction is None:
-            from bot.cli.output.redaction import Redaction, list_secret_settings  # noqa: PLC0415
+            from bot.cli.output.redaction import SecretRedactor, list_secret_settings  # noqa: PLC0415
 
-            self._redaction = Redaction(list_secret_settings(self.environment))
+            self._redaction = SecretRedactor(list_secret_settings(self.environment))
             self._redaction.add_settings(self._settings)
         return self._redaction
 

@@ -28,7 +28,7 @@ decode: Callable[[bytes], Message] = msgspec.msgpack.Decoder(Message).decode
 _log = structlog.get_logger()
 
 
-class Gossip:
+class GossipDriver:
     """Drives this member's gossip node: it supplies time and messages, and sends what the node produces.
 
     ``members`` returns the names in the roster. ``seed`` must differ for each member and each start of its

@@ -11,14 +11,19 @@ from datetime import date
 from difflib import get_close_matches
 from enum import Enum
 
-from bot.commands.command import Mistake, Remark
-from bot.commands.words import Word
+from bot.commands.command import CommandMistake, CommandText
+from bot.commands.words import CommandWord
 from bot.frozen import dataclass, field
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
-from bot.text.mentions import Mention, parse_reference
+from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.phrases import RELATION_PHRASES
-from bot.text.relations import Grammar, RelationWord, list_canonical_words, normalize_words
+from bot.text.relations import (
+    DirectedRelation,
+    GrammarSettings,
+    list_canonical_relation_words,
+    normalize_words,
+)
 from bot.vocabulary import DAY, HOUR, DraftId, Duration
 
 
@@ -83,24 +88,24 @@ _TRACE_ID_PATTERN = re.compile(r"[\w.:-]{1,100}", re.ASCII)
 
 
 @dataclass(slots=True)
-class Arguments:
+class ParsedArguments:
     """The parsed arguments of one command, with a field for each slot. A slot that is not filled is None."""
 
-    target: Mention | None = None
-    relation: RelationWord | None = None
-    source: Mention | None = None
+    target: ItemMention | None = None
+    relation: DirectedRelation | None = None
+    source: ItemMention | None = None
     duration: Duration | None = None
     topic: str | None = None
     trace: str | None = None
     purpose: DraftPurpose | None = None
-    issue: Mention | None = None
+    issue: ItemMention | None = None
     auto: bool | None = None
     stop: bool | None = None
     tick: bool | None = None
     since: date | Duration | None = None
     draft: DraftId | None = None
     what: str | None = None
-    reason: Remark | None = None
+    reason: CommandText | None = None
     label: tuple[str, ...] | None = None
     without_label: tuple[str, ...] | None = None
 
@@ -114,7 +119,7 @@ class Arguments:
 class CommandSyntaxError(Exception):
     """Raised for words that cannot be parsed. It contains the mistake, which the parser returns as a value."""
 
-    def __init__(self, mistake: Mistake) -> None:
+    def __init__(self, mistake: CommandMistake) -> None:
         super().__init__(mistake.kind)
         self.mistake = mistake
 
@@ -129,7 +134,9 @@ def suggest_similar_word(word: str, candidates: Iterable[str]) -> str | None:
     return matches[0] if matches else None
 
 
-def match_command_name(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
+def match_command_name(
+    words: Sequence[CommandWord], names: Mapping[str, str]
+) -> tuple[str, int] | None:
     """Return the command that ``words`` begin with and the number of words in its name, or None if there is none."""
     for count in range(min(MAX_COMMAND_NAME_WORDS, len(words)), 0, -1):
         phrase = " ".join(word.text for word in words[:count]).rstrip(":,")
@@ -138,7 +145,9 @@ def match_command_name(words: Sequence[Word], names: Mapping[str, str]) -> tuple
     return None
 
 
-def match_relation(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
+def match_relation(
+    words: Sequence[CommandWord], grammar: GrammarSettings
+) -> tuple[DirectedRelation, int] | None:
     """Return the relation that ``words`` begin with and the number of words in its name, or None if there is none."""
     for count in range(min(MAX_RELATION_WORDS, len(words)), 0, -1):
         phrase = normalize_words(" ".join(word.text for word in words[:count]).rstrip(":"))
@@ -156,18 +165,18 @@ class ArgumentParser:
     slots: frozenset[ArgumentSlot]
     topics: Mapping[str, str]
     """The name of each command, by each of its spellings."""
-    grammar: Grammar
-    words: Sequence[Word]
-    line: Remark
+    grammar: GrammarSettings
+    words: Sequence[CommandWord]
+    line: CommandText
     """The line in which the words are written."""
     at: int = 0
     """The index of the next word to parse."""
     object_at: int | None = None
     """The index at which ``B`` would be in ``A depends on B``."""
-    filled: Arguments = field(default_factory=Arguments)
+    filled: ParsedArguments = field(default_factory=ParsedArguments)
     """The arguments that were parsed so far."""
 
-    def parse_arguments(self) -> Arguments:
+    def parse_arguments(self) -> ParsedArguments:
         """Fill the slots and return the arguments. Raises :class:`CommandSyntaxError` at the first word that
         fits no slot.
         """
@@ -193,11 +202,13 @@ class ArgumentParser:
         return self.filled
 
     def build_error(
-        self, kind: MistakeKind, word: Word, suggestion: str | None = None
+        self, kind: MistakeKind, word: CommandWord, suggestion: str | None = None
     ) -> CommandSyntaxError:
-        return CommandSyntaxError(Mistake(kind, word.start, word.end, self.command, suggestion))
+        return CommandSyntaxError(
+            CommandMistake(kind, word.start, word.end, self.command, suggestion)
+        )
 
-    def parse_named_argument(self, slot: ArgumentSlot, keyword: Word) -> None:
+    def parse_named_argument(self, slot: ArgumentSlot, keyword: CommandWord) -> None:
         """Fill ``slot`` from the value after ``keyword``, or set it if it is a flag."""
         if slot in self.filled.get_filled_slots() and slot not in _REPEATABLE_SLOTS:
             raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
@@ -227,7 +238,7 @@ class ArgumentParser:
         else:
             self.filled.source = self._parse_required_item(word)
 
-    def _parse_flag(self, slot: ArgumentSlot, keyword: Word) -> None:
+    def _parse_flag(self, slot: ArgumentSlot, keyword: CommandWord) -> None:
         """Parse an option without a value."""
         if {slot, *self.filled.get_filled_slots()} >= {ArgumentSlot.AUTO, ArgumentSlot.STOP}:
             raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
@@ -265,21 +276,21 @@ class ArgumentParser:
         if len(rest) == 1 or (len(rest) == 2 and rest[0].text.casefold() in self.grammar.aliases):
             raise self._build_bad_reference_error(rest[0])
 
-    def consume_rest_of_line(self) -> Remark | None:
+    def consume_rest_of_line(self) -> CommandText | None:
         """Consume the rest of the line and return it as it was typed, or None if no word is left."""
         if self.at == len(self.words):
             return None
         start = self.words[self.at].start
         self.at = len(self.words)
-        return Remark(self.line.words[start - self.line.start :], start, self.line.end)
+        return CommandText(self.line.words[start - self.line.start :], start, self.line.end)
 
-    def _parse_required_item(self, word: Word) -> Mention:
+    def _parse_required_item(self, word: CommandWord) -> ItemMention:
         item = self._try_parse_item()
         if item is None:
             raise self._build_bad_reference_error(word)
         return item
 
-    def _parse_positional_argument(self, word: Word) -> None:
+    def _parse_positional_argument(self, word: CommandWord) -> None:
         """Put ``word``, which no keyword introduces, into the first free slot that it fits."""
         lacks_target = self.filled.target is None and self.filled.trace is None
         if ArgumentSlot.TARGET in self.slots and lacks_target and (item := self._try_parse_item()):
@@ -319,7 +330,7 @@ class ArgumentParser:
             words = " ".join(
                 reason_word.text + reason_word.stop for reason_word in self.words[self.at :]
             )
-            self.filled.reason = Remark(words, word.start, self.words[-1].end)
+            self.filled.reason = CommandText(words, word.start, self.words[-1].end)
             self.at = len(self.words)
         elif ArgumentSlot.DRAFT in self.slots and self.filled.draft is None:
             raise self.build_error(MistakeKind.BAD_DRAFT, word)
@@ -333,7 +344,9 @@ class ArgumentParser:
         else:
             raise self._build_unexpected_word_error(word, lacks_target)
 
-    def _build_unexpected_word_error(self, word: Word, lacks_target: bool) -> CommandSyntaxError:
+    def _build_unexpected_word_error(
+        self, word: CommandWord, lacks_target: bool
+    ) -> CommandSyntaxError:
         lacks_relation = ArgumentSlot.RELATION in self.slots and not self.filled.relation
         if lacks_relation and (suggestion := self._suggest_relation(word)):
             return self.build_error(MistakeKind.UNKNOWN_RELATION, word, suggestion)
@@ -356,7 +369,7 @@ class ArgumentParser:
                 return Duration(amount * 7 * DAY)
         return None
 
-    def _parse_since_value(self, keyword: Word, word: Word) -> date | Duration:
+    def _parse_since_value(self, keyword: CommandWord, word: CommandWord) -> date | Duration:
         """Consume the value of ``--since``, which is a duration or a date. Only a changelog may have this option."""
         if all(other.text.lower() != DraftPurpose.CHANGELOG for other in self.words):
             raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
@@ -368,7 +381,7 @@ class ArgumentParser:
         except ValueError:
             raise self.build_error(MistakeKind.BAD_DURATION, word, "YYYY-MM-DD") from None
 
-    def _parse_help_topic(self, word: Word) -> str:
+    def _parse_help_topic(self, word: CommandWord) -> str:
         match = match_command_name(self.words[self.at :], self.topics)
         if match is None:
             suggestion = suggest_similar_word(word.text, self.topics)
@@ -377,7 +390,7 @@ class ArgumentParser:
         self.at += word_count
         return topic
 
-    def _try_parse_item(self) -> Mention | None:
+    def _try_parse_item(self) -> ItemMention | None:
         """Consume a reference to an item and return it, or return None if none comes next.
 
         The reference is one word, or two words if the first is an alias.
@@ -386,17 +399,19 @@ class ArgumentParser:
         text = first.text.replace("`", "").strip("<>,;:*")
         if text.casefold() in self.grammar.aliases and self.at + 1 < len(self.words):
             second = self.words[self.at + 1]
-            mention = parse_reference(text + second.text.strip(",;:"), first.start, self.grammar)
+            mention = parse_single_item_reference(
+                text + second.text.strip(",;:"), first.start, self.grammar
+            )
             if mention is not None:
                 self.at += 2
                 return replace(mention, end=second.end)
-        mention = parse_reference(text, first.start, self.grammar)
+        mention = parse_single_item_reference(text, first.start, self.grammar)
         if mention is not None:
             self.at += 1
             return replace(mention, end=first.end)
         return None
 
-    def _try_parse_relation(self) -> RelationWord | None:
+    def _try_parse_relation(self) -> DirectedRelation | None:
         """Consume the one or more words of a relation and return it, or return None if none comes next."""
         match = match_relation(self.words[self.at :], self.grammar)
         if match is None:
@@ -406,14 +421,14 @@ class ArgumentParser:
         self.object_at = self.at if self.filled.target else None
         return relation
 
-    def _suggest_relation(self, word: Word) -> str | None:
+    def _suggest_relation(self, word: CommandWord) -> str | None:
         candidates = {
-            *list_canonical_words(),
+            *list_canonical_relation_words(),
             *(phrase.replace(" ", "-") for phrase in self.grammar.words),
         }
         return suggest_similar_word(normalize_words(word.text).replace(" ", "-"), candidates)
 
-    def _build_bad_reference_error(self, word: Word) -> CommandSyntaxError:
+    def _build_bad_reference_error(self, word: CommandWord) -> CommandSyntaxError:
         suggestion = f"#{int(word.text)}" if re.fullmatch(r"[1-9][0-9]{0,9}", word.text) else None
         next_words = self.words[self.at + 1 : self.at + 2]
         if (

@@ -12,13 +12,13 @@ from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import CanonicalWords, format_item_argument, format_reference
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.registry import Registry, cache_until_registries_change
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import Permission
 
 
 def _format_why_arguments(command: syntax.Why) -> CanonicalWords:
     subject = command.subject
-    return (format_reference(subject) if isinstance(subject, Mention) else subject,)
+    return (format_reference(subject) if isinstance(subject, ItemMention) else subject,)
 
 
 COMMANDS = Registry[CommandSpec[Any]](

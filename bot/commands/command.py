@@ -6,7 +6,7 @@ from dataclasses import fields
 
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 
 
 @dataclass(frozen=True, slots=True)
@@ -15,8 +15,12 @@ class Command:
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
-class Remark:
-    """The free text at the end of a command, which is written at ``source[start:end]``."""
+class CommandText:
+    """A piece of a command's text, which is written at ``source[start:end]``.
+
+    It holds the free text at the end of a command, the value of an option, or the whole line that is being
+    parsed.
+    """
 
     words: str
     start: int = dataclasses.field(compare=False)
@@ -31,19 +35,19 @@ class Help(Command):
 
 @dataclass(frozen=True, slots=True)
 class Status(Command):
-    target: Mention | None = None
+    target: ItemMention | None = None
     """The item to show, or None for the item on which the command is written."""
 
 
 @dataclass(frozen=True, slots=True)
 class Graph(Command):
-    target: Mention | None = None
+    target: ItemMention | None = None
     """The item to show, or None for the item on which the command is written."""
 
 
 @dataclass(frozen=True, slots=True)
 class Why(Command):
-    subject: Mention | str | None = None
+    subject: ItemMention | str | None = None
     """An item, the id of a delivery or action, or None for the item on which the command is written."""
 
 
@@ -53,7 +57,7 @@ class Doctor(Command):
 
 
 @dataclass(frozen=True, slots=True)
-class Mistake:
+class CommandMistake:
     """A line to the bot that is not a valid command. ``source[start:end]`` are the words that are wrong."""
 
     kind: MistakeKind
@@ -65,9 +69,9 @@ class Mistake:
     """What was perhaps meant instead, or what is missing, in the form in which it would be typed."""
 
 
-def list_command_mentions(command: Command | Mistake) -> Iterator[Mention]:
+def list_command_mentions(command: Command | CommandMistake) -> Iterator[ItemMention]:
     """Yield the mentions of items in ``command``, in the order of its fields."""
     for command_field in fields(command):
         value = getattr(command, command_field.name)
-        if isinstance(value, Mention):
+        if isinstance(value, ItemMention):
             yield value

@@ -6,7 +6,7 @@ from enum import Enum
 from inspect import getfile
 from typing import Generic, TypeVar
 
-from bot.commands.arguments import ArgumentParser, Arguments, ArgumentSlot
+from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
 from bot.frozen import dataclass
@@ -57,7 +57,7 @@ class CommandSpec(Generic[AnyCommand]):
     """The right that the writer needs in the repository of the comment."""
     acting: bool
     """Whether the command changes something, as opposed to only answering."""
-    build: Callable[[Arguments], AnyCommand]
+    build: Callable[[ParsedArguments], AnyCommand]
     """Creates the command from its parsed arguments. It is called only if the slots in ``needs`` are filled."""
     usage: str
     examples: tuple[str, ...]

@@ -23,21 +23,27 @@ from bot.commands.catalogue import (
     list_command_specs,
     map_spellings_to_names,
 )
-from bot.commands.command import Command, Help, Mistake, Remark
+from bot.commands.command import Command, CommandMistake, CommandText, Help
 from bot.commands.command_spec import CommandSpec
-from bot.commands.words import UnclosedQuote, Word, split_argv, split_words, strip_final_punctuation
+from bot.commands.words import (
+    CommandWord,
+    UnclosedQuote,
+    split_argv,
+    split_words,
+    strip_final_punctuation,
+)
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
 from bot.text.bot_address import (
+    find_command_prefix_length,
     find_line_bounds,
     is_addressed_to_bot,
-    measure_bot_prefix,
     strip_hidden_characters,
 )
 from bot.text.escape import MAX_QUOTE_CHARS
-from bot.text.markdown.document import Document
+from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import Grammar, normalize_words
+from bot.text.relations import GrammarSettings, normalize_words
 
 MAX_COMMANDS_PER_TEXT = 10
 """The maximum number of commands and mistakes in one text. One further mistake stands for all the rest."""
@@ -59,14 +65,16 @@ _IMPERATIVE_RELATION_WORDS = {
 class ParsedLine:
     """The command or mistake that was parsed from the line ``source[start:end]``."""
 
-    command: Command | Mistake
+    command: Command | CommandMistake
     start: int
     end: int
     key: str
     """The canonical form of the line. Lines with the same key mean the same."""
 
 
-def parse_commands(source: str | Document, grammar: Grammar) -> tuple[ParsedLine, ...]:
+def parse_commands(
+    source: str | MarkdownDocument, grammar: GrammarSettings
+) -> tuple[ParsedLine, ...]:
     """Return the commands of a text in their order, and the mistakes in lines that address the bot."""
     document = parse_markdown(source) if isinstance(source, str) else source
     spans = list(_find_command_spans(document, grammar))
@@ -84,7 +92,9 @@ def parse_commands(source: str | Document, grammar: Grammar) -> tuple[ParsedLine
     return tuple(parsed)
 
 
-def parse_terminal_command(argv: Sequence[str], grammar: Grammar) -> Command | Mistake:
+def parse_terminal_command(
+    argv: Sequence[str], grammar: GrammarSettings
+) -> Command | CommandMistake:
     """Parse one command from a terminal's arguments, which use the same language without ``/ecos``.
 
     Offsets in the result refer to ``" ".join(argv)``.
@@ -92,10 +102,12 @@ def parse_terminal_command(argv: Sequence[str], grammar: Grammar) -> Command | M
     joined = " ".join(argv)
     if strip_hidden_characters(joined) != joined:
         return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, 0, len(joined))
-    return _parse_words(split_argv(argv), Remark(joined, 0, len(joined)), grammar)
+    return _parse_words(split_argv(argv), CommandText(joined, 0, len(joined)), grammar)
 
 
-def _find_command_spans(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
+def _find_command_spans(
+    document: MarkdownDocument, grammar: GrammarSettings
+) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that addresses the bot, including hidden characters at its ends."""
     for line in document.lines:
         if line.is_top_level_text_line():
@@ -105,7 +117,9 @@ def _find_command_spans(document: Document, grammar: Grammar) -> Iterator[tuple[
                 yield start + len(text) - len(text.lstrip(" \t")), start + len(text.rstrip(" \t"))
 
 
-def _find_unread_command_spans(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
+def _find_unread_command_spans(
+    document: MarkdownDocument, grammar: GrammarSettings
+) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that addresses the bot after the point where Markdown parsing stopped.
 
     Lines in fenced code are left out.
@@ -127,27 +141,29 @@ def _find_unread_command_spans(document: Document, grammar: Grammar) -> Iterator
             yield line.span()
 
 
-def _parse_span(source: str, span: tuple[int, int], grammar: Grammar) -> ParsedLine:
+def _parse_span(source: str, span: tuple[int, int], grammar: GrammarSettings) -> ParsedLine:
     start, end = span
     command = _parse_command_line(source[start:end], start, grammar)
-    if isinstance(command, Mistake):
+    if isinstance(command, CommandMistake):
         return _build_mistake_line(source, span, command)
     return ParsedLine(command, start, end, format_canonical_command(command))
 
 
-def _build_mistake_line(source: str, span: tuple[int, int], mistake: Mistake) -> ParsedLine:
+def _build_mistake_line(source: str, span: tuple[int, int], mistake: CommandMistake) -> ParsedLine:
     start, end = span
     words = " ".join(source[start : min(end, start + MAX_COMMAND_LINE_LENGTH)].split())
     return ParsedLine(mistake, start, end, f"{mistake.kind}: {words}")
 
 
-def _parse_command_line(line: str, start: int, grammar: Grammar) -> Command | Mistake:
+def _parse_command_line(
+    line: str, start: int, grammar: GrammarSettings
+) -> Command | CommandMistake:
     """Parse one line that addresses the bot. ``start`` is the line's offset in its text."""
     if len(line) > MAX_COMMAND_LINE_LENGTH:
         return _build_mistake(MistakeKind.TOO_LONG, start, start + len(line))
     if strip_hidden_characters(line) != line:
         return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(line))
-    prefix_length = measure_bot_prefix(line, grammar.slug) or 0
+    prefix_length = find_command_prefix_length(line, grammar.slug) or 0
     words = split_words(line[prefix_length:], start + prefix_length)
     if isinstance(words, UnclosedQuote):
         spec = find_command_spec(line[prefix_length:].split(maxsplit=1)[0].rstrip(":,"))
@@ -155,10 +171,12 @@ def _parse_command_line(line: str, start: int, grammar: Grammar) -> Command | Mi
             return _build_mistake(MistakeKind.UNCLOSED_QUOTE, words.start, words.end)
         words = split_words(line[prefix_length:], start + prefix_length, prose=True)
         assert not isinstance(words, UnclosedQuote)
-    return _parse_words(words, Remark(line, start, start + len(line)), grammar)
+    return _parse_words(words, CommandText(line, start, start + len(line)), grammar)
 
 
-def _parse_words(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command | Mistake:
+def _parse_words(
+    words: Sequence[CommandWord], line: CommandText, grammar: GrammarSettings
+) -> Command | CommandMistake:
     """Parse the words after ``/ecos`` into a command or a mistake. No words at all mean ``help``."""
     if not words:
         return Help()
@@ -186,7 +204,7 @@ def _parse_words(words: Sequence[Word], line: Remark, grammar: Grammar) -> Comma
         return error.mistake
     missing = [slot for slot in spec.needs if slot not in parsed_arguments.get_filled_slots()]
     if missing:
-        return Mistake(
+        return CommandMistake(
             MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, spec.name, missing[0].value
         )
     command = spec.build(parsed_arguments)
@@ -194,8 +212,8 @@ def _parse_words(words: Sequence[Word], line: Remark, grammar: Grammar) -> Comma
 
 
 def _identify_command(
-    words: Sequence[Word], grammar: Grammar
-) -> tuple[CommandSpec[Any] | None, Sequence[Word]]:
+    words: Sequence[CommandWord], grammar: GrammarSettings
+) -> tuple[CommandSpec[Any] | None, Sequence[CommandWord]]:
     """Return the spec of the command that ``words`` begin with (None if unknown), and the words of its arguments.
 
     A relation with more words after it makes a link, even if a command without arguments has the same name:
@@ -215,7 +233,7 @@ def _identify_command(
     return next((spec for spec in list_command_specs() if spec.nameless), None), words
 
 
-def _suggest_command(word: str, grammar: Grammar) -> str | None:
+def _suggest_command(word: str, grammar: GrammarSettings) -> str | None:
     relations = (
         ()
         if normalize_words(word) in _IMPERATIVE_RELATION_WORDS
@@ -226,5 +244,5 @@ def _suggest_command(word: str, grammar: Grammar) -> str | None:
 
 def _build_mistake(
     kind: MistakeKind, start: int, end: int, suggestion: str | None = None
-) -> Mistake:
-    return Mistake(kind, start, min(end, start + MAX_QUOTE_CHARS), suggestion=suggestion)
+) -> CommandMistake:
+    return CommandMistake(kind, start, min(end, start + MAX_QUOTE_CHARS), suggestion=suggestion)

@@ -21,7 +21,7 @@ _HTML_COMMENT_PATTERN = re.compile(r"<!--.*?(?:-->|\Z)")
 
 
 @dataclass(frozen=True, slots=True)
-class Word:
+class CommandWord:
     """One word of a command line, which is written at ``source[start:end]``."""
 
     text: str
@@ -41,12 +41,14 @@ class UnclosedQuote:
     end: int
 
 
-def split_words(line: str, offset: int, *, prose: bool = False) -> list[Word] | UnclosedQuote:
+def split_words(
+    line: str, offset: int, *, prose: bool = False
+) -> list[CommandWord] | UnclosedQuote:
     """Split ``line``, which begins at ``offset`` of its source, into words, or report a quote that is never closed.
 
     With ``prose``, a quote may stay open.
     """
-    words: list[Word] = []
+    words: list[CommandWord] = []
     position = 0
     while position < len(line):
         closing_quotes = _CLOSING_QUOTES.get(line[position])
@@ -58,7 +60,7 @@ def split_words(line: str, offset: int, *, prose: bool = False) -> list[Word] | 
         elif comment := _HTML_COMMENT_PATTERN.match(line, position):
             position = comment.end()
         elif link := _MARKDOWN_LINK_PATTERN.match(line, position):
-            words.append(Word(link["address"], offset + position, offset + link.end()))
+            words.append(CommandWord(link["address"], offset + position, offset + link.end()))
             position = link.end()
         elif closing_quotes is not None and (
             not prose or any(sign in line[position + 1 :] for sign in closing_quotes)
@@ -71,7 +73,7 @@ def split_words(line: str, offset: int, *, prose: bool = False) -> list[Word] | 
             if not ends:
                 return UnclosedQuote(offset + position, offset + len(line))
             words.append(
-                Word(
+                CommandWord(
                     line[position + 1 : min(ends)].strip(),
                     offset + position,
                     offset + min(ends) + 1,
@@ -86,27 +88,29 @@ def split_words(line: str, offset: int, *, prose: bool = False) -> list[Word] | 
     return words
 
 
-def build_word(text: str, start: int) -> Word:
-    """Build a ``Word`` from text without blanks or quotes. An option loses its dashes and its equals sign."""
+def build_word(text: str, start: int) -> CommandWord:
+    """Build a ``CommandWord`` from text without blanks or quotes. An option loses its dashes and its equals sign."""
     option = _OPTION_PATTERN.fullmatch(text)
-    return Word(option["name"] if option else text, start, start + len(text), option is not None)
+    return CommandWord(
+        option["name"] if option else text, start, start + len(text), option is not None
+    )
 
 
-def split_argv(argv: Sequence[str]) -> list[Word]:
+def split_argv(argv: Sequence[str]) -> list[CommandWord]:
     """Return the words of a terminal's arguments. Their offsets refer to ``" ".join(argv)``."""
-    words: list[Word] = []
+    words: list[CommandWord] = []
     start = 0
     for text in argv:
         option = _OPTION_PATTERN.match(text)
         cut = option.end() if option and option["value"] else len(text)
         words.append(build_word(text[:cut], start))
         if cut < len(text):
-            words.append(Word(text[cut:], start + cut, start + len(text)))
+            words.append(CommandWord(text[cut:], start + cut, start + len(text)))
         start += len(text) + 1
     return words
 
 
-def strip_final_punctuation(words: Sequence[Word]) -> list[Word]:
+def strip_final_punctuation(words: Sequence[CommandWord]) -> list[CommandWord]:
     """Return ``words`` with the punctuation that ends their sentence moved from the last word's text to its
     ``stop``.
     """

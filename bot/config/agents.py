@@ -7,7 +7,7 @@ from bot.config.document import Entry
 from bot.config.file_keys import ConfigFileReader, require_known_key
 from bot.config.key_table import AGENT_KEYS, PROFILE_KEYS, Keys
 from bot.config.values import quote_for_error
-from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent, Profile
+from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent, WorkerSkillProfile
 
 _AGENT_EXAMPLE = "{repositories: [gerivdb/WAZAA], as: anna}"
 _PERSON_EXAMPLE = "{skills: [python, docs], capacity: 2}"
@@ -24,9 +24,11 @@ def parse_agents(reader: ConfigFileReader) -> tuple[Agent, ...]:
     return tuple(agents)
 
 
-def parse_profiles(reader: ConfigFileReader, agents: Sequence[Agent]) -> tuple[Profile, ...]:
+def parse_profiles(
+    reader: ConfigFileReader, agents: Sequence[Agent]
+) -> tuple[WorkerSkillProfile, ...]:
     """Return the profiles (skills and capacity) of the listed people, and of those ``agents`` that have one."""
-    profile_by_name: dict[str, Profile] = {}
+    profile_by_name: dict[str, WorkerSkillProfile] = {}
     entries = dict(reader.table["agents"].iter_mapping(_AGENT_EXAMPLE)) if agents else {}
     for agent in agents:
         agent_fields = _parse_fields(entries[agent.name], AGENT_KEYS, _AGENT_EXAMPLE)

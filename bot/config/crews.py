@@ -26,7 +26,7 @@ from bot.crews.settings import (
     UNBOUNDED,
     CrewSettings,
     ModelSettings,
-    Price,
+    TokenPrice,
 )
 from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
@@ -216,12 +216,14 @@ def collect_model_secrets(environment: Mapping[str, str]) -> set[str]:
     return {secret for key in keys for secret in ModelSettings(key=key).list_secrets()}
 
 
-def _parse_price(text: str) -> Price | None:
+def _parse_price(text: str) -> TokenPrice | None:
     if not text:
         return None
     prompt, _, answer = text.partition("/")
     name = "ECOS_LLM_PRICE"
-    return Price(_parse_microdollars(name, prompt), _parse_microdollars(name, answer or prompt))
+    return TokenPrice(
+        _parse_microdollars(name, prompt), _parse_microdollars(name, answer or prompt)
+    )
 
 
 def _parse_budget(name: str, text: str) -> ModelUsage:

@@ -13,11 +13,11 @@ from bot.config.key_table import (
     Keys,
 )
 from bot.config.values import MAX_QUOTED_CHARS, quote_for_error
-from bot.record.policy import Alias, FileKind, Levels, RelationWords
-from bot.text.mentions import parse_reference
+from bot.record.policy import Alias, CustomRelationPhrase, FileKind, Levels
+from bot.text.mentions import parse_single_item_reference
 from bot.text.relations import (
-    build_grammar,
-    get_canonical_word,
+    build_grammar_settings,
+    get_canonical_relation_word,
     get_default_relation_words,
     normalize_words,
 )
@@ -131,7 +131,7 @@ class ConfigFileReader:
                     issues.append(self._parse_issue_ref(entry))
         return tuple(issues)
 
-    def parse_relation_words(self) -> tuple[RelationWords, ...]:
+    def parse_relation_words(self) -> tuple[CustomRelationPhrase, ...]:
         """Return the custom phrases under ``relation_words``, each with the relation that it means."""
         phrases = []
         with self.collect_mistake():
@@ -272,7 +272,9 @@ def require_known_key(key: str, entry: Entry, known_keys: Keys) -> str:
 
 def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
     """Raise ConfigMistake if ``alias#1`` would be read as another item, or as no item at all."""
-    reference = parse_reference(f"{alias}#1", 0, build_grammar(aliases=(alias,)))
+    reference = parse_single_item_reference(
+        f"{alias}#1", 0, build_grammar_settings(aliases=(alias,))
+    )
     if reference is None or (reference.owner, reference.repo) != (None, alias):
         plain_alias = _NON_ALIAS_CHARACTERS.sub(
             "-", normalize_words(alias[:MAX_QUOTED_CHARS])
@@ -284,23 +286,23 @@ def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
         )
 
 
-def _check_no_builtin_conflict(phrase: RelationWords, entry: Entry) -> None:
+def _check_no_builtin_conflict(phrase: CustomRelationPhrase, entry: Entry) -> None:
     """Raise ConfigMistake if ``phrase`` would give one of ecos's own phrases another relation, also in commands."""
     builtin = get_default_relation_words().get(normalize_words(phrase.words))
     if builtin is not None and (builtin.relation, builtin.inverse) != (
         phrase.relation,
         phrase.inverse,
     ):
-        meaning = get_canonical_word(builtin.relation, builtin.inverse)
+        meaning = get_canonical_relation_word(builtin.relation, builtin.inverse)
         raise entry.build_mistake(f"these words mean {meaning} everywhere: choose others")
 
 
-def _parse_relation_phrase(words: str, meaning: Entry) -> RelationWords:
+def _parse_relation_phrase(words: str, meaning: Entry) -> CustomRelationPhrase:
     entry_by_key = {"relation": meaning}
     if isinstance(meaning.value, dict):
         pairs = meaning.iter_mapping("{relation: depends-on, inverse: true}")
         entry_by_key = {require_known_key(key, value, RELATION_KEYS): value for key, value in pairs}
     inverse = "inverse" in entry_by_key and entry_by_key["inverse"].parse_boolean()
-    return RelationWords(
+    return CustomRelationPhrase(
         words, entry_by_key.get("relation", meaning).parse_choice(Relation), inverse
     )

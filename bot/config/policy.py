@@ -124,7 +124,7 @@ _DEFAULTS_OMITTED_FROM_HASH = (
     b'"trust_same_readers":false',
     b'"share_code":[]',
     b'"merge":false',
-    b'"agent_rules":' + codec.dump(AgentRules()),
+    b'"agent_rules":' + codec.encode_document(AgentRules()),
 )
 """The keys that were added to the policy later, serialized with their defaults.
 
@@ -134,7 +134,7 @@ They are left out of the hash, so that older files keep their hashes.
 
 def compute_policy_hash(policy: Policy) -> str:
     """Return the hash that identifies ``policy`` in the log and in every decision that followed it."""
-    serialized = codec.dump(policy)
+    serialized = codec.encode_document(policy)
     for default_pair in _DEFAULTS_OMITTED_FROM_HASH:
         serialized = serialized.replace(b"," + default_pair, b"")
     return sha256(serialized).hexdigest()

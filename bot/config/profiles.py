@@ -7,16 +7,16 @@ from bot.config.document import Entry
 from bot.config.key_table import MAX_LABEL_LENGTH, MAX_SKILLS
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
-from bot.record.policy import MAX_CAPACITY, MAX_SKILL_LEVEL, Profile
+from bot.record.policy import MAX_CAPACITY, MAX_SKILL_LEVEL, WorkerSkillProfile
 from bot.text.skills import normalize_skill_name
 
 _SKILLS_EXAMPLE = "[python, docs] or {python: 5, docs: 2}"
 
 
-def parse_profile(name: str, entries: Mapping[str, Entry]) -> Profile:
+def parse_profile(name: str, entries: Mapping[str, Entry]) -> WorkerSkillProfile:
     """Build the profile of ``name`` from the keys ``skills`` and ``capacity`` in ``entries``. Raises ConfigMistake."""
-    skills = Profile(name).skills
-    capacity = Profile(name).capacity
+    skills = WorkerSkillProfile(name).skills
+    capacity = WorkerSkillProfile(name).capacity
     for key, entry in entries.items():
         try:
             if key == "capacity":
@@ -32,7 +32,7 @@ def parse_profile(name: str, entries: Mapping[str, Entry]) -> Profile:
                 )
         except _InvalidProfileValue as error:
             raise entry.build_mistake(str(error)) from None
-    return Profile(name, skills, capacity)
+    return WorkerSkillProfile(name, skills, capacity)
 
 
 class _InvalidProfileValue(UserMistake):

@@ -9,7 +9,7 @@ from bot.config.file_keys import NO_REPOSITORY, ConfigFileReader
 from bot.config.plain_text import NotTextError, decode_text
 from bot.frozen import dataclass
 from bot.record import codec
-from bot.record.policy import CONFIG_FILE_PATHS, Alias, ConfigFile, FileKind, FileSettings
+from bot.record.policy import CONFIG_FILE_PATHS, Alias, ConfigFile, ConfigFileSettings, FileKind
 from bot.vocabulary import RepoName
 
 MAX_CONFIG_FILE_BYTES = 32_000
@@ -24,7 +24,7 @@ MAX_MISTAKE_LINES = 20
 class ParsedConfigFile:
     """The result of parsing a configuration file: its settings, mistakes and warnings."""
 
-    settings: FileSettings = FileSettings()
+    settings: ConfigFileSettings = ConfigFileSettings()
     mistakes: tuple[ConfigMistake, ...] = ()
     """All mistakes in the file, sorted by line."""
     doubts: tuple[ConfigMistake, ...] = ()
@@ -46,7 +46,7 @@ def parse_config_file(
     except ConfigMistake as mistake:
         return ParsedConfigFile(mistakes=(mistake,))
     reader = ConfigFileReader(document, kind, own_repository)
-    settings = FileSettings(
+    settings = ConfigFileSettings(
         aliases=reader.parse_aliases(earlier_aliases),
         masters=reader.parse_master_issues(),
         words=reader.parse_relation_words(),
@@ -58,7 +58,7 @@ def parse_config_file(
         notify_when_free=reader.parse_flag("notify_when_free"),
         close_issues=reader.parse_flag("close_issues"),
     )
-    if not reader.mistakes and len(codec.dump(settings)) > MAX_SETTINGS_BYTES:
+    if not reader.mistakes and len(codec.encode_document(settings)) > MAX_SETTINGS_BYTES:
         reader.mistakes.append(
             _build_file_mistake(
                 CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use"
@@ -80,7 +80,8 @@ def build_config_file_record(
         return ConfigFile(parsed.settings)
     mistake_lines = sorted({mistake.line for mistake in parsed.mistakes})
     return ConfigFile(
-        previous.settings if previous else FileSettings(), tuple(mistake_lines[:MAX_MISTAKE_LINES])
+        previous.settings if previous else ConfigFileSettings(),
+        tuple(mistake_lines[:MAX_MISTAKE_LINES]),
     )
 
 

@@ -21,7 +21,7 @@ _GITHUB_TOKEN_PATTERN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w
 
 
 @dataclass(frozen=True, slots=True)
-class Variable:
+class EnvironmentVariable:
     """An environment variable that ecos reads. Each is one row of the table in docs/reference/configuration.md."""
 
     name: str
@@ -29,89 +29,127 @@ class Variable:
     meaning: str
 
 
-VARIABLES: tuple[Variable, ...] = (
-    Variable("ECOS_APP_ID", "", "number of the GitHub App; without it, polling uses your token"),
-    Variable("ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"),
-    Variable(PRIVATE_KEY_VARIABLE, "", "the App's private key, PEM text; or set the next one"),
-    Variable(PRIVATE_KEY_PATH_VARIABLE, "", "path of the App's private key"),
-    Variable(
+VARIABLES: tuple[EnvironmentVariable, ...] = (
+    EnvironmentVariable(
+        "ECOS_APP_ID", "", "number of the GitHub App; without it, polling uses your token"
+    ),
+    EnvironmentVariable(
+        "ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"
+    ),
+    EnvironmentVariable(
+        PRIVATE_KEY_VARIABLE, "", "the App's private key, PEM text; or set the next one"
+    ),
+    EnvironmentVariable(PRIVATE_KEY_PATH_VARIABLE, "", "path of the App's private key"),
+    EnvironmentVariable(
         "ECOS_WEBHOOK_SECRET",
         "",
         "needed for webhooks; during a change the old and the new secret, with a comma between",
     ),
-    Variable(
+    EnvironmentVariable(
         "ECOS_GITHUB_API_URL",
         GITHUB_API,
         "address of GitHub's API; also GHES, GHE.com, the sandbox",
     ),
-    Variable("ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the ledger and of the terminal's token"),
-    Variable("ECOS_HOST", "127.0.0.1", "address to listen on"),
-    Variable("ECOS_PORT", "8000", "port to listen on; 0 for any"),
-    Variable(
+    EnvironmentVariable(
+        "ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the ledger and of the terminal's token"
+    ),
+    EnvironmentVariable("ECOS_HOST", "127.0.0.1", "address to listen on"),
+    EnvironmentVariable("ECOS_PORT", "8000", "port to listen on; 0 for any"),
+    EnvironmentVariable(
         "ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"
     ),
-    Variable("ECOS_AGENT", "", "profile of the agent that `ecos up` starts, or none"),
-    Variable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
-    Variable("ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"),
-    Variable(
+    EnvironmentVariable("ECOS_AGENT", "", "profile of the agent that `ecos up` starts, or none"),
+    EnvironmentVariable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
+    EnvironmentVariable(
+        "ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"
+    ),
+    EnvironmentVariable(
         "ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"
     ),
-    Variable("ECOS_LLM_KEY_VARIABLE", "", "name of another variable that holds the key"),
-    Variable(
+    EnvironmentVariable("ECOS_LLM_KEY_VARIABLE", "", "name of another variable that holds the key"),
+    EnvironmentVariable(
         "ECOS_LLM_TIMEOUT", "60", "seconds that the model may be silent; twice that if it reasons"
     ),
-    Variable(
+    EnvironmentVariable(
         "ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"
     ),
-    Variable(
+    EnvironmentVariable(
         "ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"
     ),
-    Variable(
+    EnvironmentVariable(
         "ECOS_LLM_READS_CODE",
         "false",
         "true: a split sends code and the plan's comments to the model",
     ),
-    Variable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
-    Variable(
+    EnvironmentVariable(
+        "ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"
+    ),
+    EnvironmentVariable(
         "ECOS_LLM_RUN_BUDGET",
         "calls=24 tokens=200000 seconds=300",
         "limit for one run; dollars=0.50 limits the cost, too. Unless it is set, a split gets more",
     ),
-    Variable(
+    EnvironmentVariable(
         "ECOS_LLM_DAY_BUDGET",
         "calls=480 tokens=4000000 seconds=7200",
         "limit for all runs of a day",
     ),
-    Variable("ECOS_LLM_RECORD", "", "folder in which to record the answers of the model"),
-    Variable("ECOS_LLM_REPLAY", "", "folder of recorded answers, used instead of the model"),
-    Variable(
+    EnvironmentVariable(
+        "ECOS_LLM_RECORD", "", "folder in which to record the answers of the model"
+    ),
+    EnvironmentVariable(
+        "ECOS_LLM_REPLAY", "", "folder of recorded answers, used instead of the model"
+    ),
+    EnvironmentVariable(
         "ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"
     ),
-    Variable(
+    EnvironmentVariable(
         "ECOS_CREW_DEADLINE",
         "180",
         "seconds after which a crew is stopped; unless it is set, a split has 1800",
     ),
-    Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
-    Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
-    Variable("ECOS_URL", "", "address of the bot for other machines"),
-    Variable(
+    EnvironmentVariable(
+        "ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"
+    ),
+    EnvironmentVariable(
+        "ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"
+    ),
+    EnvironmentVariable("ECOS_URL", "", "address of the bot for other machines"),
+    EnvironmentVariable(
         "ECOS_TOKEN", "", "token of a reader, a worker or an agent; TOKEN.NAME for an instance"
     ),
-    Variable("ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"),
-    Variable("ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"),
-    Variable("ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"),
-    Variable("ECOS_ARXIV_URL", ARXIV_API, "address of arXiv's API"),
-    Variable("ECOS_CROSSREF_URL", CROSSREF_API, "address of Crossref's API"),
-    Variable("ECOS_CROSSREF_MAILTO", "", "e-mail address at which Crossref can reach you"),
-    Variable("ECOS_RESEARCH_PRIVATE", "no", "yes sends them references of private issues, too"),
-    Variable("ECOS_DASHBOARD_PORT", "", "port of the dashboard; without it there is none"),
-    Variable("ECOS_DASHBOARD_HOST", "127.0.0.1", "address on which the dashboard listens"),
-    Variable("ECOS_DASHBOARD_URL", "", "address of the dashboard for other machines"),
-    Variable("ECOS_DASHBOARD_OPEN", "no", "what it shows without sign-in: public, or everything"),
-    Variable("ECOS_DASHBOARD_OPERATORS", "", "logins that see queues, limits and replicas there"),
-    Variable("ECOS_CLIENT_ID", "", "the App's client ID, for sign-in"),
-    Variable("ECOS_CLIENT_SECRET", "", "a client secret of the App, for sign-in"),
+    EnvironmentVariable(
+        "ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"
+    ),
+    EnvironmentVariable(
+        "ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"
+    ),
+    EnvironmentVariable(
+        "ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"
+    ),
+    EnvironmentVariable("ECOS_ARXIV_URL", ARXIV_API, "address of arXiv's API"),
+    EnvironmentVariable("ECOS_CROSSREF_URL", CROSSREF_API, "address of Crossref's API"),
+    EnvironmentVariable(
+        "ECOS_CROSSREF_MAILTO", "", "e-mail address at which Crossref can reach you"
+    ),
+    EnvironmentVariable(
+        "ECOS_RESEARCH_PRIVATE", "no", "yes sends them references of private issues, too"
+    ),
+    EnvironmentVariable(
+        "ECOS_DASHBOARD_PORT", "", "port of the dashboard; without it there is none"
+    ),
+    EnvironmentVariable(
+        "ECOS_DASHBOARD_HOST", "127.0.0.1", "address on which the dashboard listens"
+    ),
+    EnvironmentVariable("ECOS_DASHBOARD_URL", "", "address of the dashboard for other machines"),
+    EnvironmentVariable(
+        "ECOS_DASHBOARD_OPEN", "no", "what it shows without sign-in: public, or everything"
+    ),
+    EnvironmentVariable(
+        "ECOS_DASHBOARD_OPERATORS", "", "logins that see queues, limits and replicas there"
+    ),
+    EnvironmentVariable("ECOS_CLIENT_ID", "", "the App's client ID, for sign-in"),
+    EnvironmentVariable("ECOS_CLIENT_SECRET", "", "a client secret of the App, for sign-in"),
 )
 
 

@@ -29,7 +29,7 @@ class VoteResult(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Majority:
+class MajorityQuorum:
     """A quorum of more than half of ``voters``. Without voters, it commits everything and wins every vote."""
 
     voters: frozenset[NodeId] = frozenset()
@@ -61,8 +61,8 @@ class Majority:
 class JointMajority:
     """A quorum that needs a majority of both the incoming and the outgoing voters (joint consensus)."""
 
-    incoming: Majority = Majority()
-    outgoing: Majority = Majority()
+    incoming: MajorityQuorum = MajorityQuorum()
+    outgoing: MajorityQuorum = MajorityQuorum()
     """The voters of the old configuration. It is empty unless the membership is changing."""
 
     @property

@@ -9,7 +9,7 @@ import re
 from dataclasses import asdict, dataclass, replace
 from enum import StrEnum
 
-from bot.crews.brief import Brief, Pair
+from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.vocabulary import FactId
@@ -58,20 +58,24 @@ class Review:
     pairs: tuple[PairReview, ...]
 
 
-def parse_matched_pairs(answer: str) -> frozenset[Pair]:
+def parse_matched_pairs(answer: str) -> frozenset[PlanWorkPair]:
     """Return the pairs in a matcher's answer. Raises :class:`MalformedJson`."""
     return frozenset(
-        Pair(item_match.theory, work)
+        PlanWorkPair(item_match.theory, work)
         for item_match in parse_dataclass(Matching, answer).pairs
         for work in item_match.work
     )
 
 
-def parse_reviewed_pairs(answer: str) -> tuple[frozenset[Pair], frozenset[Pair]]:
+def parse_reviewed_pairs(answer: str) -> tuple[frozenset[PlanWorkPair], frozenset[PlanWorkPair]]:
     """Return the pairs that a reviewer's answer accepts, and those that it rejects. Raises :class:`MalformedJson`."""
     verdicts = parse_dataclass(Review, answer).pairs
-    right = frozenset(Pair(verdict.theory, work) for verdict in verdicts for work in verdict.right)
-    wrong = frozenset(Pair(verdict.theory, work) for verdict in verdicts for work in verdict.wrong)
+    right = frozenset(
+        PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.right
+    )
+    wrong = frozenset(
+        PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.wrong
+    )
     return right, wrong
 
 
@@ -132,7 +136,7 @@ def extract_answer_blocks(prompt: str) -> dict[str, str]:
     return dict(blocks)
 
 
-def _require_known_facts(pairs: frozenset[Pair], brief: Brief) -> None:
+def _require_known_facts(pairs: frozenset[PlanWorkPair], brief: Brief) -> None:
     """Raise :class:`MalformedJson` if a pair names an id that ``brief`` does not contain."""
     theory_ids = {fact.id for fact in brief.theory}
     work_ids = {fact.id for fact in brief.work}

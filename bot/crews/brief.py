@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
-from bot.crews.proposal import Wish
+from bot.crews.proposal import SplitInstructions
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
@@ -18,7 +18,7 @@ MAX_FACT_TEXT_LENGTH = 240
 """Maximum length of the text of one fact, in code points."""
 
 
-class Theory(StrEnum):
+class PlanLineKind(StrEnum):
     """The kind of line that an item of the plan is, in the text of a master issue."""
 
     HEADING = "heading"
@@ -33,7 +33,7 @@ class TheoryFact:
     """One item of the plan as a crew sees it, with an id such as ``T1`` or ``T2``."""
 
     id: FactId
-    kind: Theory
+    kind: PlanLineKind
     words: str
     ticked: bool | None = None
     """Whether the item's checkbox is ticked, or None if it has no checkbox."""
@@ -86,12 +86,12 @@ class Brief:
     """The number of facts that were left out because of the limit."""
     text: str = ""
     """The whole text of the plan. Only the brief of a split has it."""
-    wish: Wish | None = None
+    wish: SplitInstructions | None = None
     reads_code: bool = False
     """Whether the crew of a split may ask for files and for the plan's comments."""
 
 
-class Pair(NamedTuple):
+class PlanWorkPair(NamedTuple):
     """A match between plan and work: the issue or pull request ``work`` implements the plan's item ``theory``."""
 
     theory: FactId

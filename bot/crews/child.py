@@ -15,7 +15,7 @@ from bot.crews.llm.errors import PromptTooLong, classify_model_error
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.model_client import ModelClient, StreamingMode, summarize_error
 from bot.crews.port import Job, Step
-from bot.crews.proposal import Question
+from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.split import step_order as split
@@ -26,7 +26,7 @@ from bot.system.own_process import isolate_forked_process
 from bot.system.places import create_home_folder
 
 
-class Channel(Protocol):
+class PipeEnd(Protocol):
     """One end of a ``multiprocessing`` pipe, whose concrete class differs between operating systems."""
 
     def send_bytes(self, line: bytes, /) -> None: ...
@@ -36,7 +36,7 @@ class Channel(Protocol):
 
 
 def run_job_and_exit(
-    order_bytes: bytes, model_bytes: bytes, home_folder: Path, channel: Channel, parent_pid: int
+    order_bytes: bytes, model_bytes: bytes, home_folder: Path, channel: PipeEnd, parent_pid: int
 ) -> None:
     """Run the job in the bot's start order to its end, report to ``channel``, and exit the process. Never returns."""
     status = 1
@@ -55,13 +55,13 @@ def run_job_and_exit(
         os._exit(status)
 
 
-def _send_and_wait_for_reply(channel: Channel, message: ModelUsage | Question) -> str:
+def _send_and_wait_for_reply(channel: PipeEnd, message: ModelUsage | LookupQuestion) -> str:
     """Send a cost or a question to the bot, and return its reply once it has stored the cost or answered."""
     channel.send_bytes(encode_run_message(message))
     return channel.recv_bytes().decode().rstrip("\n")
 
 
-def _book_cost(channel: Channel, spent: ModelUsage) -> None:
+def _book_cost(channel: PipeEnd, spent: ModelUsage) -> None:
     _send_and_wait_for_reply(channel, spent)
 
 
@@ -75,7 +75,7 @@ def _classify_failure(cause: Exception, *, is_model_failure: bool) -> CrewFault:
     )
 
 
-def _run_job(job: Job, model: ModelSettings, channel: Channel) -> Stopped:
+def _run_job(job: Job, model: ModelSettings, channel: PipeEnd) -> Stopped:
     """Take the remaining steps of ``job``, and return the final message, which says why the run stopped if it
     failed.
     """

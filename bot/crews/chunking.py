@@ -16,7 +16,7 @@ from bot.crews.answers import (
     parse_reviewed_pairs,
     serialize_answer,
 )
-from bot.crews.brief import Brief, Pair
+from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.strict_json import parse_dataclass
 
 
@@ -64,7 +64,7 @@ def divide_brief(
 def narrow_answer(role: Part, answer: str, brief: Brief) -> str:
     """Return ``answer`` reduced to what it says about the facts of ``brief``."""
     if role is Part.MATCHING:
-        return _serialize_matching(
+        return _serialize_pairs_as_matcher_answer(
             _filter_pairs_in_brief(parse_matched_pairs(answer), brief), brief
         )
     line_ids = {fact.id for fact in brief.theory}
@@ -86,7 +86,9 @@ def narrow_answer(role: Part, answer: str, brief: Brief) -> str:
 def merge_answers(role: Part, answers: Sequence[str], brief: Brief) -> str:
     """Merge the answers about the chunks of ``brief`` into one. Each must already be narrowed to its chunk."""
     if role is Part.MATCHING:
-        return _serialize_matching(frozenset().union(*map(parse_matched_pairs, answers)), brief)
+        return _serialize_pairs_as_matcher_answer(
+            frozenset().union(*map(parse_matched_pairs, answers)), brief
+        )
     return serialize_answer(
         Review(
             tuple(
@@ -96,13 +98,14 @@ def merge_answers(role: Part, answers: Sequence[str], brief: Brief) -> str:
     )
 
 
-def _filter_pairs_in_brief(pairs: Iterable[Pair], brief: Brief) -> frozenset[Pair]:
+def _filter_pairs_in_brief(pairs: Iterable[PlanWorkPair], brief: Brief) -> frozenset[PlanWorkPair]:
     line_ids = {fact.id for fact in brief.theory}
     work_ids = {fact.id for fact in brief.work}
     return frozenset(pair for pair in pairs if pair.theory in line_ids and pair.work in work_ids)
 
 
-def _serialize_matching(pairs: frozenset[Pair], brief: Brief) -> str:
+def _serialize_pairs_as_matcher_answer(pairs: frozenset[PlanWorkPair], brief: Brief) -> str:
+    """Return ``pairs`` in the format of the matcher's answer, in the order of the lines and the work in ``brief``."""
     matches = (
         Match(line.id, tuple(work.id for work in brief.work if (line.id, work.id) in pairs))
         for line in brief.theory

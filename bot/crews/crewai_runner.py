@@ -26,7 +26,7 @@ from bot.crews.port import Step
 from bot.crews.prompt_data import render_data_block
 from bot.crews.run_budget import BudgetExhausted
 from bot.crews.settings import ModelSettings
-from bot.crews.step_order import Stage, list_due_stages
+from bot.crews.step_order import DueMatchingStep, list_due_stages
 from bot.crews.strict_json import MalformedJson
 
 _PROMPTS_FOLDER = Path(__file__).parent / "prompts"
@@ -80,7 +80,7 @@ def run_matching_steps(
 class _AgentStep:
     """Carries out one step of the matcher or the reviewer."""
 
-    stage: Stage
+    stage: DueMatchingStep
     before: Step | None
     """The other agent's preceding step, or None if this is the first step."""
     client: ModelClient

@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.vocabulary import ItemState
 
 
-class Finding(StrEnum):
+class PlanItemVerdict(StrEnum):
     """The verdict on an item of the plan, based on its checkbox and the work that was found for it."""
 
     DONE = "done"
@@ -29,7 +29,7 @@ class Finding(StrEnum):
 class Found:
     """The finding for one item of the plan, or for one piece of work that matches no item."""
 
-    finding: Finding
+    finding: PlanItemVerdict
     item: TheoryFact | None
     """The item of the plan, or None for unplanned work."""
     works: tuple[WorkFact, ...]
@@ -44,14 +44,17 @@ def counts_as_work(work: WorkFact) -> bool:
 
 
 def compute_findings(
-    brief: Brief, pairs: Iterable[Pair], *, guessed: bool = False
+    brief: Brief, pairs: Iterable[PlanWorkPair], *, guessed: bool = False
 ) -> tuple[Found, ...]:
     """Return a finding for each item that plans something, in the plan's order, then for the work that matches no item.
 
     Work that an item names always belongs to it, and ``pairs`` adds more. Set ``guessed`` if the pairs come
     from comparing words.
     """
-    all_pairs = {*pairs, *(Pair(item.id, work) for item in brief.theory for work in item.refers)}
+    all_pairs = {
+        *pairs,
+        *(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers),
+    }
     matched_work_ids = {pair.work for pair in all_pairs}
     unplanned_work = (
         work for work in brief.work if work.id not in matched_work_ids and counts_as_work(work)
@@ -61,20 +64,20 @@ def compute_findings(
             _downgrade_unproven_contradiction(item_finding) if guessed else item_finding
             for item_finding in _evaluate_plan_items(brief, all_pairs)
         ),
-        *(Found(Finding.UNPLANNED, None, (work,)) for work in unplanned_work),
+        *(Found(PlanItemVerdict.UNPLANNED, None, (work,)) for work in unplanned_work),
     )
 
 
-def _evaluate_plan_items(brief: Brief, pairs: Collection[Pair]) -> Iterator[Found]:
+def _evaluate_plan_items(brief: Brief, pairs: Collection[PlanWorkPair]) -> Iterator[Found]:
     """Yield a finding for each item of the plan that has work or is work to do.
 
     A plain line that only names other items gets a finding only if some of its work belongs to no task or
     heading.
     """
-    reference_ids = {item.id for item in brief.theory if item.kind is Theory.REFERENCE}
+    reference_ids = {item.id for item in brief.theory if item.kind is PlanLineKind.REFERENCE}
     planned_work_ids = {pair.work for pair in pairs if pair.theory not in reference_ids}
     for item in brief.theory:
-        works = tuple(work for work in brief.work if Pair(item.id, work.id) in pairs)
+        works = tuple(work for work in brief.work if PlanWorkPair(item.id, work.id) in pairs)
         has_unplanned_work = any(work.id not in planned_work_ids for work in works)
         if has_unplanned_work or (
             item.id not in reference_ids and (works or _is_planned_work(item, brief))
@@ -85,25 +88,27 @@ def _evaluate_plan_items(brief: Brief, pairs: Collection[Pair]) -> Iterator[Foun
 def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
     """Turn a contradiction into a doubt, unless the work that the plan itself names proves it."""
     item = item_finding.item
-    if item is None or item_finding.finding is not Finding.CONTRADICTION:
+    if item is None or item_finding.finding is not PlanItemVerdict.CONTRADICTION:
         return item_finding
     named_work = [work for work in item_finding.works if work.id in item.refers]
-    is_proven = _classify_item(item, named_work) is Finding.CONTRADICTION
-    return item_finding if is_proven else Found(Finding.DOUBT, item, item_finding.works)
+    is_proven = _classify_item(item, named_work) is PlanItemVerdict.CONTRADICTION
+    return item_finding if is_proven else Found(PlanItemVerdict.DOUBT, item, item_finding.works)
 
 
 def _is_planned_work(item: TheoryFact, brief: Brief) -> bool:
     """Return whether ``item`` is work to do: it has no items below it, and is a task if the plan has tasks."""
     if any(other.under == item.id for other in brief.theory):
         return False
-    return item.kind is Theory.TASK or all(other.kind is not Theory.TASK for other in brief.theory)
+    return item.kind is PlanLineKind.TASK or all(
+        other.kind is not PlanLineKind.TASK for other in brief.theory
+    )
 
 
-def _classify_item(item: TheoryFact, works: Collection[WorkFact]) -> Finding:
+def _classify_item(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemVerdict:
     states = {work.state for work in works if counts_as_work(work)}
     if not states:
-        return Finding.CONTRADICTION if item.ticked and works else Finding.MISSING
+        return PlanItemVerdict.CONTRADICTION if item.ticked and works else PlanItemVerdict.MISSING
     is_open = ItemState.OPEN in states
     if item.ticked is is_open:
-        return Finding.CONTRADICTION
-    return Finding.UNDERWAY if is_open else Finding.DONE
+        return PlanItemVerdict.CONTRADICTION
+    return PlanItemVerdict.UNDERWAY if is_open else PlanItemVerdict.DONE

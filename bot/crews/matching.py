@@ -4,9 +4,9 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
 from bot.vocabulary import FactId, ItemState
 
@@ -23,7 +23,7 @@ It is high because most checkboxes are right.
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)+")
 
 
-def match_by_similar_words(brief: Brief) -> tuple[Pair, ...]:
+def match_by_similar_words(brief: Brief) -> tuple[PlanWorkPair, ...]:
     """Return the pairs of a plan's line and work that have similar words, in the order of the work.
 
     Each piece of work gets its best line, and among equal ones the first task. It also gets each task whose
@@ -31,7 +31,7 @@ def match_by_similar_words(brief: Brief) -> tuple[Pair, ...]:
     compared, nor is work that a task or a heading names.
     """
     candidates = [*_find_candidate_pairs(brief)]
-    task_ids = {line.id for line in brief.theory if line.kind is Theory.TASK}
+    task_ids = {line.id for line in brief.theory if line.kind is PlanLineKind.TASK}
     best_score_by_line = defaultdict[FactId, float](float)
     for pair, score, _ in candidates:
         best_score_by_line[pair.theory] = max(best_score_by_line[pair.theory], score)
@@ -51,13 +51,16 @@ def match_by_similar_words(brief: Brief) -> tuple[Pair, ...]:
     )
 
 
-def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
+def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, int]]:
     """Yield each possible pair, its score, and how many of the line's words the work's title has.
 
     The best pair of each piece of work comes first.
     """
     lines = [
-        fact for kind in (Theory.TASK, Theory.HEADING) for fact in brief.theory if fact.kind is kind
+        fact
+        for kind in (PlanLineKind.TASK, PlanLineKind.HEADING)
+        for fact in brief.theory
+        if fact.kind is kind
     ]
     named_work_ids = {work for line in lines for work in line.refers}
     terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {
@@ -80,7 +83,7 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
                     or score >= MIN_SCORE_AGAINST_CHECKBOX
                 ):
                     yield (
-                        Pair(line.id, work.id),
+                        PlanWorkPair(line.id, work.id),
                         score,
                         len(terms_by_fact[line].keys() & count_terms(work.title)),
                     )
@@ -99,7 +102,7 @@ class WordMatcher:
     """Implements :class:`bot.crews.port.Crews` without a process or a model, for when no crew is set up."""
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        return Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
+        return Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
 
     async def close(self) -> None:
         pass

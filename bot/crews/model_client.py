@@ -416,9 +416,11 @@ def _estimate_tokens(text: str) -> int:
 
 
 def summarize_error(error: BaseException, model: ModelSettings) -> str:
-    """Describe ``error`` as ``Type: message`` on one short line, without the secrets of ``model``.
+    """Describe ``error`` on one short line, without the secrets of ``model``.
 
-    The errors that ecos words itself are returned as they are.
+    The line is usually ``Type: message``. If CrewAI reports that an answer failed its guardrail, the line is
+    ``no valid answer:`` and the guardrail's last error. The errors that ecos words itself are returned as
+    they are.
     """
     if isinstance(error, BudgetExhausted | RecordingMissing | ModelCallFailed):
         return str(error)

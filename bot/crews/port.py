@@ -7,9 +7,9 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from bot.crews.brief import Brief, Pair
-from bot.crews.proposal import Proposal, Question
-from bot.record.draft import CrewFault, DraftEngine, ModelUsage
+from bot.crews.brief import Brief, PlanWorkPair
+from bot.crews.proposal import LookupQuestion, Proposal
+from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
 from bot.vocabulary import DraftId
 
 
@@ -37,7 +37,7 @@ async def _skip_booking(spent: ModelUsage) -> None:
     """Do nothing. This is the default of ``Job.book``, for a crew run that no daily budget covers."""
 
 
-async def _answer_null(question: Question) -> str:
+async def _answer_null(question: LookupQuestion) -> str:
     """Return JSON's null. This is the default of ``Job.ask``, for a crew run whose agents have no tools."""
     return "null"
 
@@ -62,7 +62,7 @@ class Job:
 
     That call is made only after this callback has returned.
     """
-    ask: Callable[[Question], Awaitable[str]] = field(
+    ask: Callable[[LookupQuestion], Awaitable[str]] = field(
         default=_answer_null, compare=False, repr=False
     )
     """Answers the questions that the tools of a split ask."""
@@ -72,8 +72,8 @@ class Job:
 class Finished:
     """The result of a crew's job: the pairs or the proposal, and what went wrong if anything did."""
 
-    pairs: tuple[Pair, ...]
-    engine: DraftEngine
+    pairs: tuple[PlanWorkPair, ...]
+    engine: DraftAuthorKind
     trouble: str | None = None
     """What went wrong, in one line for the operator. It may quote texts that anybody wrote."""
     fault: CrewFault | None = None

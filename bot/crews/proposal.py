@@ -140,7 +140,7 @@ def _inherit_needs_of_removed(issue: ProposedIssue, removed: ProposedIssue) -> P
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class SplitInstructions:
     """The instructions that a person wrote after ``/ecos split``, with the proposal that they refer to."""
 
     words: str
@@ -150,7 +150,7 @@ class Wish:
     """The keys of the issues that are unticked in the open proposal."""
 
 
-class Lookup(StrEnum):
+class LookupKind(StrEnum):
     """The kinds of questions that a crew can ask the bot. All but the last two are tools of an agent."""
 
     SEARCH = "search_items"
@@ -164,7 +164,7 @@ class Lookup(StrEnum):
     CHECK = "check"
 
 
-CODE_LOOKUPS = (Lookup.FILES, Lookup.CODE, Lookup.FILE)
+CODE_LOOKUPS = (LookupKind.FILES, LookupKind.CODE, LookupKind.FILE)
 """The tools that read a repository's files, which need the operator's consent."""
 
 
@@ -179,10 +179,10 @@ class FileQuestion:
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class LookupQuestion:
     """A question that the crew of a split asks the bot: the kind of lookup and its argument."""
 
-    lookup: Lookup
+    lookup: LookupKind
     argument: str
     """The argument of the lookup, whose meaning depends on its kind.
 

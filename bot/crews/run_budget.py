@@ -6,7 +6,7 @@ cover.
 
 from collections.abc import Sequence
 
-from bot.crews.settings import UNBOUNDED, Price
+from bot.crews.settings import UNBOUNDED, TokenPrice
 from bot.record.draft import ModelUsage
 
 NO_LIMIT_THRESHOLD_MICROS = UNBOUNDED // 2
@@ -20,7 +20,7 @@ class BudgetExhausted(Exception):
 class RunBudget:
     """Counts the calls, tokens, time and money that one crew run has spent, against its allowance."""
 
-    def __init__(self, allowance: ModelUsage, price: Price | None) -> None:
+    def __init__(self, allowance: ModelUsage, price: TokenPrice | None) -> None:
         self._allowance = allowance
         self._price = price
         self.spent = ModelUsage()

@@ -35,7 +35,7 @@ _URL_CREDENTIALS = re.compile(r"(?<=://)[^\s/@]+(?=@)")
 
 
 @dataclass(frozen=True, slots=True)
-class Price:
+class TokenPrice:
     """The price of a model's prompt tokens and answer tokens, in millionths of a dollar per million tokens."""
 
     prompt: int
@@ -55,7 +55,7 @@ class ModelSettings:
     base_url: str | None = field(default=None, repr=False)
     """The model's address. It may contain a user name and a password, which are then sent instead of the key."""
     key: str | None = field(default=None, repr=False)
-    price: Price | None = None
+    price: TokenPrice | None = None
     """The model's price, or None if it is not known."""
     timeout: Duration = Duration(60_000)
     """The longest time that the model may be silent in a call."""

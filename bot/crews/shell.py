@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from bot.crews.pipe import SupervisorConnection, SupervisorGone, SupervisorNotInstalled
 from bot.crews.port import Finished, Job, Step
-from bot.crews.proposal import Question
+from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.step_order import (
     build_crew_result,
@@ -158,7 +158,7 @@ class CrewPool:
                     await job.book(message)
                     pipe.send_reply(run)
                     continue
-                if isinstance(message, Question):
+                if isinstance(message, LookupQuestion):
                     pipe.send_reply(run, await job.ask(message))
                     continue
                 try:
@@ -175,7 +175,7 @@ class CrewPool:
 
 async def _receive_run_message(
     pipe: SupervisorConnection, run: CrewRunId
-) -> Step | ModelUsage | Question:
+) -> Step | ModelUsage | LookupQuestion:
     """Return the next step of ``run``, a cost to book or a question.
 
     Raises :class:`CrewRunFailed` or :class:`MalformedLine` if the run ends or sends something else.
@@ -188,7 +188,7 @@ async def _receive_run_message(
         case Line(_, text):
             message = decode_run_message(text)
     match message:
-        case Step() | ModelUsage() | Question():
+        case Step() | ModelUsage() | LookupQuestion():
             return message
         case Stopped(str(reason), CrewFault() as fault):
             raise CrewRunFailed(fault, reason)

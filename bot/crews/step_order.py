@@ -8,19 +8,19 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.crews.answers import Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs
-from bot.crews.brief import Brief, Pair
+from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.split import step_order as split
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import CrewFault, DraftEngine
+from bot.record.draft import CrewFault, DraftAuthorKind
 
 MAX_ERROR_LENGTH = 500
 """Maximum length of an error message, in code points."""
 
 
 @dataclass(frozen=True, slots=True)
-class Stage:
+class DueMatchingStep:
     """One step of a matching crew that is due: which agent takes it, and in which round."""
 
     part: Part
@@ -31,13 +31,15 @@ class Stage:
         return self.part if self.round == 1 else f"{self.part}-{self.round}"
 
 
-_ALL_STAGES = tuple(Stage(part, round_number) for round_number in (1, 2) for part in Part)
+_ALL_STAGES = tuple(DueMatchingStep(part, round_number) for round_number in (1, 2) for part in Part)
 
 
-def list_due_stages(done: Sequence[Step]) -> tuple[Stage, ...]:
+def list_due_stages(done: Sequence[Step]) -> tuple[DueMatchingStep, ...]:
     """Return the remaining steps of the current round, or an empty tuple if the matching is complete."""
     remaining = _ALL_STAGES[len(done) :]
-    if done and not _list_pending_pairs(_ALL_STAGES[len(done) - 1].part, done[-1].answer):
+    if done and not _parse_pairs_to_review_or_redo(
+        _ALL_STAGES[len(done) - 1].part, done[-1].answer
+    ):
         return ()
     return tuple(stage for stage in remaining if stage.round == remaining[0].round)
 
@@ -47,8 +49,8 @@ def has_steps_left(done: Sequence[Step], brief: Brief) -> bool:
     return bool(split.find_next_role(done) if brief.text else list_due_stages(done))
 
 
-def _list_pending_pairs(role: Part, answer: str) -> frozenset[Pair]:
-    """Return the pairs that need more work after ``answer``: those to review, or those that the reviewer rejected."""
+def _parse_pairs_to_review_or_redo(role: Part, answer: str) -> frozenset[PlanWorkPair]:
+    """Return the pairs that the matcher's ``answer`` proposes for review, or that the reviewer's ``answer`` rejects."""
     return parse_matched_pairs(answer) if role is Part.MATCHING else parse_reviewed_pairs(answer)[1]
 
 
@@ -81,7 +83,7 @@ def select_resumable_steps(done: Sequence[Step], brief: Brief) -> tuple[Step, ..
     return tuple(valid_steps)
 
 
-def collect_confirmed_pairs(done: Sequence[Step]) -> tuple[Pair, ...] | None:
+def collect_confirmed_pairs(done: Sequence[Step]) -> tuple[PlanWorkPair, ...] | None:
     """Return the pairs that a review confirmed, or None if the first matches have not been reviewed yet."""
     if not done or (len(done) == 1 and parse_matched_pairs(done[0].answer)):
         return None
@@ -103,14 +105,14 @@ def build_crew_result(
     """
     error_line = error_message and " ".join(error_message.split())[:MAX_ERROR_LENGTH]
     if brief.text and (proposal := split.find_last_proposal(done)):
-        return Finished((), DraftEngine.CREW, error_line, proposal=proposal)
+        return Finished((), DraftAuthorKind.CREW, error_line, proposal=proposal)
     pairs = None if brief.text else collect_confirmed_pairs(done)
     if pairs is not None:
         # An empty first answer gets no review and is typical of a model that is too small, so compare words.
         similar_pairs = match_by_similar_words(brief) if len(done) == 1 else ()
         if not similar_pairs:
-            return Finished(pairs, DraftEngine.CREW, error_line)
+            return Finished(pairs, DraftAuthorKind.CREW, error_line)
         return Finished(
-            similar_pairs, DraftEngine.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED
+            similar_pairs, DraftAuthorKind.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED
         )
-    return Finished(match_by_similar_words(brief), DraftEngine.TEMPLATE, error_line, fault)
+    return Finished(match_by_similar_words(brief), DraftAuthorKind.TEMPLATE, error_line, fault)

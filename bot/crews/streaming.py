@@ -142,9 +142,10 @@ class _StreamedAnswer:
             self._add_tool_call_fragment(fragment)
 
     def _add_tool_call_fragment(self, fragment: Json) -> None:
-        """Append a fragment to the tool call that it belongs to, or begin a new call.
+        """Append a fragment to the tool call with the same index, or begin a new call if there is none.
 
-        A new id begins a new call, since some servers give all calls the same index, or none.
+        Some servers give all calls the same index, or none. So a fragment with a new id also begins a new
+        call, but only if both the fragment and the current call have a function name.
         """
         call = self._calls_by_index.get(fragment.get("index"))
         function = fragment.get("function") or {}

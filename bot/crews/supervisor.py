@@ -44,7 +44,7 @@ class RunProcess:
     run: CrewRunId
     process: BaseProcess
     home: Path
-    channel: child.Channel
+    channel: child.PipeEnd
 
 
 class Supervisor:

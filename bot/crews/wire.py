@@ -12,8 +12,8 @@ from dataclasses import asdict, dataclass
 from typing import Any, NewType
 
 from bot.crews.port import Job, Step
-from bot.crews.proposal import Question
-from bot.crews.settings import ModelSettings, Price
+from bot.crews.proposal import LookupQuestion
+from bot.crews.settings import ModelSettings, TokenPrice
 from bot.crews.strict_json import (
     MalformedJson,
     parse_brief,
@@ -104,7 +104,7 @@ def encode_model_settings(model: ModelSettings) -> bytes:
 
 def decode_model_settings(line: bytes | str) -> ModelSettings:
     settings = _decode_json_object(line)["model"]
-    price = Price(**settings.pop("price")) if settings["price"] else settings.pop("price")
+    price = TokenPrice(**settings.pop("price")) if settings["price"] else settings.pop("price")
     return ModelSettings(**settings, price=price)
 
 
@@ -169,19 +169,19 @@ def decode_supervisor_message(line: bytes) -> Ready | Broken | Line | Ended:
             raise MalformedLine("the crews' supervisor wrote what is not a message")
 
 
-def encode_run_message(message: Step | ModelUsage | Question | Stopped) -> bytes:
+def encode_run_message(message: Step | ModelUsage | LookupQuestion | Stopped) -> bytes:
     match message:
         case Step():
             return _encode_json_line({"step": serialize_step(message)})
         case ModelUsage():
             return _encode_json_line({"book": asdict(message)})
-        case Question():
+        case LookupQuestion():
             return _encode_json_line({"ask": asdict(message)})
         case Stopped(reason, fault):
             return _encode_json_line({"stopped": reason, "fault": fault})
 
 
-def decode_run_message(line: str) -> Step | ModelUsage | Question | Stopped:
+def decode_run_message(line: str) -> Step | ModelUsage | LookupQuestion | Stopped:
     """Parse a message of a run's process. Raises :class:`MalformedLine`."""
     match _decode_json_object(line):
         case {"step": str(text)}:
@@ -196,7 +196,7 @@ def decode_run_message(line: str) -> Step | ModelUsage | Question | Stopped:
                 raise MalformedLine(f"the crew's process wrote what is no cost: {error}") from None
         case {"ask": dict(payload)}:
             try:
-                return parse_dataclass(Question, json.dumps(payload))
+                return parse_dataclass(LookupQuestion, json.dumps(payload))
             except MalformedJson as error:
                 raise MalformedLine(
                     f"the crew's process wrote what is no question: {error}"

@@ -38,7 +38,7 @@ from bot.features.runs.service.requesting import (
 )
 from bot.features.split.lookups import list_lines_without_work
 from bot.orchestrator.say.replies import render_reply
-from bot.record.inbound import CommandSubmitted, FeatureInbound
+from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
@@ -75,7 +75,7 @@ _NO_OPEN_LINES_MESSAGE = message(
 
 
 @dataclass(frozen=True, slots=True)
-class Notice:
+class FormNotice:
     """A message that a form's handler wants shown on the page that had the form."""
 
     text: str
@@ -177,7 +177,7 @@ async def _authorize_form_item(
 async def _handle_stop(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
     item = await _authorize_form_item(viewer, request)
-    await _submit_or_raise(viewer, request, CommandSubmitted(item, viewer.user, ("stop",)))
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("stop",)))
 
 
 async def _handle_release(viewer: Viewer, request: Request) -> None:
@@ -191,7 +191,7 @@ async def _handle_release(viewer: Viewer, request: Request) -> None:
     if shown_version != identify_wait_for_person(item, request.parts.state):
         raise UserMistake(_PAGE_OUTDATED_MESSAGE)
     await _submit_or_raise(
-        viewer, request, CommandSubmitted(item, viewer.user, ("release",), shown_version)
+        viewer, request, DashboardCommandSubmitted(item, viewer.user, ("release",), shown_version)
     )
 
 
@@ -227,7 +227,9 @@ async def _handle_draft_verdict(verb: str, viewer: Viewer, request: Request) -> 
         # First, since a runner may take the issues as soon as they are filed.
         await _record_together_choice(item, viewer, request.parts, together=choice == "yes")
     await _submit_or_raise(
-        viewer, request, CommandSubmitted(item, viewer.user, (verb, draft_id), shown_version)
+        viewer,
+        request,
+        DashboardCommandSubmitted(item, viewer.user, (verb, draft_id), shown_version),
     )
     return "/"
 
@@ -236,17 +238,23 @@ async def _handle_track(viewer: Viewer, request: Request) -> str:
     """Make the form's item a master issue, and return the path of its page."""
     assert viewer.user is not None
     item = await _authorize_form_item(viewer, request)
-    await _submit_or_raise(viewer, request, CommandSubmitted(item, viewer.user, ("track",)))
+    await _submit_or_raise(
+        viewer, request, DashboardCommandSubmitted(item, viewer.user, ("track",))
+    )
     return f"/masters/{format_item_path(viewer, item)}"
 
 
-async def _handle_split(viewer: Viewer, request: Request) -> Notice | None:
+async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | None:
     """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from."""
     assert viewer.user is not None
     item = await _authorize_form_item(viewer, request)
-    await _submit_or_raise(viewer, request, CommandSubmitted(item, viewer.user, ("split",)))
+    await _submit_or_raise(
+        viewer, request, DashboardCommandSubmitted(item, viewer.user, ("split",))
+    )
     return (
-        None if list_lines_without_work(item, viewer.audience) else Notice(_NO_OPEN_LINES_MESSAGE)
+        None
+        if list_lines_without_work(item, viewer.audience)
+        else FormNotice(_NO_OPEN_LINES_MESSAGE)
     )
 
 
@@ -272,7 +280,7 @@ async def _handle_change_request(viewer: Viewer, request: Request) -> None:
         raise UserMistake(message("A request needs 1 to 4,000 characters. Go back and change it."))
     text = request.parts.calls.build_text(words, item)
     remark = Span(text.id, 0, len(text.content))
-    command = CommandSubmitted(item, viewer.user, ("repair",), remark=remark)
+    command = DashboardCommandSubmitted(item, viewer.user, ("repair",), remark=remark)
     await _submit_or_raise(viewer, request, command, text)
 
 
@@ -392,7 +400,7 @@ async def _can_write_profile_repositories(viewer: Viewer, agent: Agent, parts: B
     return True
 
 
-FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | Notice | None]]] = {
+FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice | None]]] = {
     "/actions/track": _handle_track,
     "/actions/split": _handle_split,
     "/actions/split-file": _handle_split_file,

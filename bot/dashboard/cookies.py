@@ -17,7 +17,7 @@ from bot.record.snapshots import Actor
 from bot.vocabulary import Instant
 
 COOKIE_LIFETIME_SECONDS = {"user": 12 * 3600, "local": 12 * 3600, "sign-in": 600, "done": 30}
-"""The lifetime of each kind of cookie. ``local`` is like ``user``, but is only sent below :attr:`Cookies.prefix`."""
+"""The lifetime of each kind of cookie. ``local`` is like ``user``, but is only sent below ``SignedCookies.prefix``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ def is_equal_constant_time(first: str, second: str) -> bool:
     return hmac.compare_digest(first.encode(), second.encode())
 
 
-class Cookies:
+class SignedCookies:
     """Creates, verifies and deletes the dashboard's signed cookies."""
 
     def __init__(self, key: bytes, now: Callable[[], Instant], secure: bool) -> None:

@@ -19,11 +19,11 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.model import State
 from bot.text.relations import strip_accents
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.ranking import prefilter_by_status
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 MAX_FILTER_LENGTH = 300
 MAX_SEARCH_WORDS = 20
@@ -52,7 +52,7 @@ class SearchTerm:
 
 
 @dataclass(frozen=True, slots=True)
-class Filters:
+class ItemFilters:
     """The filters that a visitor has chosen for a list of items.
 
     An empty filter lets all items pass. The object is false if all filters are empty. It can be part of a
@@ -67,7 +67,7 @@ class Filters:
     worker: str = ""
 
     @classmethod
-    def from_query(cls, query: Mapping[str, str]) -> "Filters":
+    def from_query(cls, query: Mapping[str, str]) -> "ItemFilters":
         """Parse the filters from the query of a URL. Raises UserMistake if one is too long or the status is unknown."""
         filters = cls(
             *(" ".join(query.get(filter_field.name, "").split()) for filter_field in fields(cls))
@@ -132,7 +132,7 @@ class Filters:
             for word in self.words
         ]
 
-    def find_candidates(self, work: Work) -> Iterable[ItemSnapshot]:
+    def find_candidates(self, work: WorkModel) -> Iterable[ItemSnapshot]:
         """Return a superset of the items that pass the filters. This ignores the search text.
 
         It is much faster than testing each item.
@@ -140,7 +140,7 @@ class Filters:
         state = work.state
         items: Iterable[ItemSnapshot] = state.items.values()
         if self.label:
-            label = hash_label(self.label)
+            label = hash_label_as_skill(self.label)
             marks = MARKS.of(state).items()
             ids = (
                 item_id for item_id, row in marks if label in row.marks.labels + row.marks.skills
@@ -167,7 +167,7 @@ class Filters:
         if not self:
             return lambda _: True
         state = audience.state
-        label = hash_label(self.label)
+        label = hash_label_as_skill(self.label)
         repos = self.find_repositories(state)
         terms = self.build_search_terms(state)
         worker = _normalize_login(self.worker)

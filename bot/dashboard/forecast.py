@@ -18,7 +18,7 @@ from bot.dashboard.pace_simulation import (
     WINDOW_WEEKS,
     DaysEstimate,
     NoDateReason,
-    Pace,
+    PaceHistory,
     count_items_per_period,
     estimate_days_left,
     measure_pace,
@@ -29,8 +29,8 @@ from bot.orchestrator.say.wording import format_day
 from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.work.activity import (
     DORMANT_AFTER_WEEKS,
-    Liveness,
-    assess_activity,
+    PlanLiveness,
+    assess_plan_activity,
     find_closed_parts_of_dropped_items,
 )
 from bot.work.plan import (
@@ -38,10 +38,10 @@ from bot.work.plan import (
     compute_progress,
     find_contained_work,
     has_own_work_items,
-    list_open_tasks,
+    list_unticked_tasks_by_plan,
 )
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 WaitGraph = dict[IssueId, dict[IssueId, bool]]
 """Maps each item to the open items that it waits for. The flag is true for a blocker, and false for a part."""
@@ -138,7 +138,9 @@ def forecast_completion(
     items = {item for plan in plans for item in compute_progress(plan, work).items} - {master}
     open_items = set(filter(work.is_open, items))
     items |= find_closed_parts_of_dropped_items(items, work)
-    unticked = [task for tasks in list_open_tasks(master, work).values() for task in tasks]
+    unticked = [
+        task for tasks in list_unticked_tasks_by_plan(master, work).values() for task in tasks
+    ]
     required = {work.resolve_duplicate(item) for task in unticked for item in task.requires}
     required.update(blocker.item for blocker in work.find_blockers(master))
     waits = _build_wait_graph({*open_items, *filter(work.is_open, required)}, audience)
@@ -149,7 +151,9 @@ def forecast_completion(
             translate(_DROPPED_DEPENDENCY_TEXT) % placeholders,
             obstacle=translate(message("waits for dropped work")),
         )
-    if stuck := [item for item in (master, *waits) if work.list_unresolved_references(item)]:
+    if stuck := [
+        item for item in (master, *waits) if work.list_unresolved_blocker_references(item)
+    ]:
         placeholders = {"item": audience.render_short_name(min(stuck))}
         return Forecast(
             translate(_UNRESOLVED_DEPENDENCY_TEXT) % placeholders,
@@ -157,7 +161,7 @@ def forecast_completion(
         )
     if not open_items and not unticked:
         return Forecast(translate(message("No work is open.")))
-    if assess_activity(master, work).liveness is Liveness.DORMANT:
+    if assess_plan_activity(master, work).liveness is PlanLiveness.DORMANT:
         return Forecast(
             translate(_DORMANT_PLAN_TEXT) % _LIMIT_PLACEHOLDERS,
             obstacle=translate(message("dormant")),
@@ -202,7 +206,7 @@ def count_progress_on_days(
     """
     plan_progress = compute_progress(master, audience.work)
     pieces = (piece.items for piece in plan_progress.pieces if piece.items)
-    tasks = plan_progress.tasks
+    tasks = plan_progress.tasks_without_issue
     history = _build_history(pieces, audience)
     ticked = sum(bool(task.ticked) for task in tasks)
     counts = ((end, *history.count_progress_at(end // DAY)) for end in ends)
@@ -288,7 +292,7 @@ def _measure_longest_open_chain(waits: WaitGraph) -> int:
     return max(lengths.values(), default=1)
 
 
-def _measure_longest_finished_chain(items: Iterable[IssueId], work: Work) -> int:
+def _measure_longest_finished_chain(items: Iterable[IssueId], work: WorkModel) -> int:
     """Return the length of the longest chain of ``items`` that were each finished after one that they depend on."""
     finished = (item for item in items if work.get_final_status(item) is Status.DONE)
     lengths: dict[IssueId, int] = {}
@@ -420,7 +424,7 @@ def _describe_pace_so_far(history: WorkHistory, today: int, language: Language) 
 
 
 def _list_forecast_details(
-    pace: Pace, counts: tuple[int, int, int], chain_length: int
+    pace: PaceHistory, counts: tuple[int, int, int], chain_length: int
 ) -> Iterator[tuple[str, dict[str, int]]]:
     """Yield the untranslated sentences that say what a forecast is based on, each with the values for its
     placeholders.

@@ -17,7 +17,7 @@ from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts
 from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
-from bot.webhooks.client_limits import Quota, get_client_address
+from bot.webhooks.client_limits import ClientQuota, get_client_address
 
 TICK_SECONDS = 1.0
 """The time between two checks of whether the log has changed."""
@@ -25,7 +25,7 @@ TICKS_PER_FORCED_CHECK = 16
 """After this many ticks the data is read anyway, since rights, presence and queues change without the log."""
 VERSION_CHECK_GAP_SECONDS = 0.1
 """The time between the starts of two version checks, across all streams. No check waits for another to end."""
-STREAM_QUOTA = Quota(in_all=128, by_address=32)
+STREAM_QUOTA = ClientQuota(in_all=128, by_address=32)
 GONE_VERSION = "gone"
 """The version of a page that its viewer may not see any more."""
 FetchVersion = Callable[[], Awaitable[str]]

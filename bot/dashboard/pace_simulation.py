@@ -56,7 +56,7 @@ class DaysEstimate(NamedTuple):
     p85: int
 
 
-class Pace(NamedTuple):
+class PaceHistory(NamedTuple):
     """How many items were finished and added in each past period (a week or a day), oldest first."""
 
     done: tuple[int, ...]
@@ -70,10 +70,12 @@ class Pace(NamedTuple):
         return self.period_days == 1
 
     @property
-    def window(self) -> "Pace":
+    def window(self) -> "PaceHistory":
         """The recent periods from which the trials draw their samples."""
         start = -WINDOW_WEEKS * DAYS_PER_WEEK // self.period_days
-        return Pace(self.done[start:], self.added[start:], self.active[start:], self.period_days)
+        return PaceHistory(
+            self.done[start:], self.added[start:], self.active[start:], self.period_days
+        )
 
     @property
     def is_sufficient(self) -> bool:
@@ -85,7 +87,7 @@ class Pace(NamedTuple):
         return sum(done) >= MIN_FINISHED_ITEMS and busy_periods >= MIN_ACTIVE_WEEKS
 
 
-def measure_pace(today: int, finished: Sequence[int], opened: Sequence[int] = ()) -> Pace:
+def measure_pace(today: int, finished: Sequence[int], opened: Sequence[int] = ()) -> PaceHistory:
     """Measure the pace up to ``today`` in weeks, or in days if only a daily count suffices for a forecast.
 
     ``finished`` and ``opened`` are ascending lists of days. Days after ``today`` do not count.
@@ -103,7 +105,7 @@ def count_items_per_period(
     finished: Sequence[int],
     opened: Sequence[int] = (),
     period_days: int = DAYS_PER_WEEK,
-) -> Pace:
+) -> PaceHistory:
     """Count the finished and added items in each period, from the first finished item until ``today``."""
     first = finished[0] if finished else today + 1
     ends = range(today, first - 1, -period_days)[:HORIZON_WEEKS][::-1]
@@ -116,14 +118,14 @@ def count_items_per_period(
     # What was opened until the first item was finished is the plan, not growth.
     added = opened[bisect_right(opened, first) :]
     active = list(dict.fromkeys(finished))
-    return Pace(
+    return PaceHistory(
         count_per_period(finished), count_per_period(added), count_per_period(active), period_days
     )
 
 
 @lru_cache(maxsize=8192)
 def estimate_days_left(
-    items_left: int, pace: Pace, chain_days: float = 1
+    items_left: int, pace: PaceHistory, chain_days: float = 1
 ) -> DaysEstimate | NoDateReason:
     """Estimate in how many days ``items_left`` items and those added meanwhile are done, or say why there is no date.
 
@@ -160,7 +162,7 @@ def estimate_days_left(
     return NoDateReason.TOO_FAR if p85 == inf else DaysEstimate(ceil(p50), ceil(p85))
 
 
-def _find_no_date_reason(pace: Pace) -> NoDateReason | None:
+def _find_no_date_reason(pace: PaceHistory) -> NoDateReason | None:
     """Return the reason why ``pace`` allows no forecast, or None if it allows one."""
     window = pace.window
     if window.done and not any(
@@ -175,7 +177,7 @@ def _find_no_date_reason(pace: Pace) -> NoDateReason | None:
     return None
 
 
-def _subtract_growth(pace: Pace) -> Sequence[float]:
+def _subtract_growth(pace: PaceHistory) -> Sequence[float]:
     """Return by how many items each period shortens the work that is left."""
     if not pace.is_daily:
         return [done - added for done, added in zip(pace.done, pace.added, strict=True)]

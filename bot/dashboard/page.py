@@ -13,7 +13,7 @@ from bot.features.runs.service.reports import ReportStore
 from bot.features.sessions.yjs.service import SessionService
 from bot.log.history import HistoryReader
 from bot.messaging.events.feed import EventFeed
-from bot.messaging.service import Messaging
+from bot.messaging.service import MessagingService
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
@@ -49,7 +49,7 @@ class BotParts:
     sessions: SessionService
     pages: str
     """The base URL of GitHub's web pages."""
-    messaging: Messaging | None = None
+    messaging: MessagingService | None = None
     group: "GroupService | PbftService | None" = None
     reports: ReportStore = field(default_factory=ReportStore)
     policy_file: Path | None = None

@@ -167,7 +167,13 @@ class PlanPresenter:
         state = self.audience.state
         items = self.contained_items.keys() & self.rollup.open
         model = self.audience.work
-        items.update([pull for item in items for pull in model.get_neighbours(item).solving_items])
+        items.update(
+            [
+                pull
+                for item in items
+                for pull in model.get_neighbours(item).closing_or_implementing_items
+            ]
+        )
         pulls = [item for item in items if item in state.items and state.items[item].is_open_pull]
 
         def is_waiting(pull: IssueId) -> bool:

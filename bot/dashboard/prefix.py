@@ -13,7 +13,7 @@ from starlette.responses import RedirectResponse, Response
 from starlette.types import Scope
 
 from bot.config.dashboard import LOOPBACK_HOSTS
-from bot.dashboard.cookies import Cookies, is_equal_constant_time
+from bot.dashboard.cookies import SignedCookies, is_equal_constant_time
 from bot.record.snapshots import Actor
 
 _OWN_URL_PATTERN = re.compile(r'(\s(?:href|action|formaction)=")(/(?!/|static/)[^"]*)')
@@ -24,7 +24,7 @@ _MEDIA_TYPES_WITH_LINKS = ("text/html", "image/svg+xml")
 
 
 def start_session(
-    request: Request, cookies: Cookies, user: Actor, return_path: str, *, host: str | None
+    request: Request, cookies: SignedCookies, user: Actor, return_path: str, *, host: str | None
 ) -> Response:
     """Sign ``user`` in, and redirect them to ``return_path``.
 

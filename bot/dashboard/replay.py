@@ -37,7 +37,7 @@ def replay_plan_state(ledger: HistoryReader, upto: Index, master: IssueId) -> St
 
     That part has what is linked to ``master``, and what the status and the rank of its work depend on.
     """
-    return _extract_plan_state(master, _fold_log_up_to(ledger, upto))
+    return _restrict_state_to_plan(master, _fold_log_up_to(ledger, upto))
 
 
 def _fold_log_up_to(ledger: HistoryReader, upto: Index) -> State:
@@ -47,13 +47,13 @@ def _fold_log_up_to(ledger: HistoryReader, upto: Index) -> State:
     )
 
 
-def _extract_plan_state(master: IssueId, state: State) -> State:
+def _restrict_state_to_plan(master: IssueId, state: State) -> State:
     """Return the part of ``state`` with the items that the roll-up of ``master`` reads, and those linked to them."""
     view = trust_unknown_writers(state) if is_filled_by_scan(state) else state.create_branch()
     TRACKED_MASTERS.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
     PlanSummary(master, audience)
-    consulted = {master, *audience.work.consulted_items}
+    consulted = {master, *audience.work.items_read_so_far}
     return restrict_to_items(
         state,
         consulted.union(
@@ -104,7 +104,7 @@ def main(path: str) -> None:
         upto, repo, number = map(int, arguments)
         with LedgerReader(Path(path)) as ledger:
             whole_state = _fold_log_up_to(ledger, Index(upto))  # kept, since freeing it takes long
-        state = _extract_plan_state(IssueId(RepoId(repo), number), whole_state)
+        state = _restrict_state_to_plan(IssueId(RepoId(repo), number), whole_state)
         sys.stdout.buffer.write(snapshot.serialize_state(state))
         sys.stdout.flush()
     os._exit(0)  # Python would take long to clean up

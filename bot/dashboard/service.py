@@ -11,14 +11,14 @@ from socket import socket
 
 from bot.api.connection import ConnectionLimits, build_default_limits
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
 from bot.config.settings import Settings
 from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.page import BotParts
 from bot.dashboard.sign_in import OAuthProvider
 from bot.dashboard.web import Dashboard
-from bot.system.supervisor import Supervisor
+from bot.system.supervisor import TaskSupervisor
 
 WARMING_TASK_NAME = "dashboard cache"
 GIL_SWITCH_INTERVAL_SECONDS = 0.001
@@ -30,7 +30,7 @@ async def serve_dashboard(
     settings: Settings,
     parts: BotParts,
     count_refusal: Callable[[str], None],
-    supervisor: Supervisor,
+    supervisor: TaskSupervisor,
     shared_socket: socket | None = None,
 ) -> AsyncIterator[str]:
     """Run the dashboard's server for the duration of the context, and yield its URL. Raises Misconfigured.
@@ -60,7 +60,7 @@ async def serve_dashboard(
     ):
         server_task = supervisor.start_essential(
             "dashboard",
-            Shared(listening, "").serve(server, parts.member)
+            SharedSocket(listening, "").serve(server, parts.member)
             if shared_socket and parts.member
             else server.serve(sockets=[listening]),
         )

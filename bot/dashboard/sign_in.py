@@ -18,7 +18,7 @@ from starlette.responses import RedirectResponse, Response
 
 from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, DashboardSettings
 from bot.config.variables import GITHUB_API
-from bot.dashboard.cookies import Cookies, encode_base64url, is_equal_constant_time
+from bot.dashboard.cookies import SignedCookies, encode_base64url, is_equal_constant_time
 from bot.dashboard.prefix import start_session
 from bot.errors import Outage, UserMistake
 from bot.record.snapshots import Actor
@@ -54,7 +54,7 @@ class SignInFlow:
     """The two steps of a sign-in with GitHub: the redirect to GitHub, and the callback from it."""
 
     settings: DashboardSettings
-    cookies: Cookies
+    cookies: SignedCookies
     provider: OAuthProvider
     _concurrency_limit: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(4))
 

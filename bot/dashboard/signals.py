@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.dashboard.page import PageData, Viewer, format_iso_time
 from bot.features.awareness.needs import Entry, describe_entry, find_proposals
 from bot.features.awareness.ranking import format_silence_command, render_signal
-from bot.features.awareness.signal import Signal
+from bot.features.awareness.signal import AwarenessSignal
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
@@ -14,7 +14,7 @@ MAX_NAMED_EVIDENCE = 5
 """The most items of a signal's evidence that its row names."""
 
 
-def build_signal_row(signal: Signal, viewer: Viewer, more: int = 0) -> PageData:
+def build_signal_row(signal: AwarenessSignal, viewer: Viewer, more: int = 0) -> PageData:
     """Describe ``signal`` as a row. The key ``text`` is in English, and ``words`` in the dashboard's language.
 
     ``more`` is the number of further signals of this rule that get no row.

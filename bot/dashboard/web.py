@@ -21,9 +21,9 @@ from bot.config.dashboard import (
     AnonymousAccess,
     DashboardSettings,
 )
-from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, Notice
+from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, FormNotice
 from bot.dashboard.cache import PageCache
-from bot.dashboard.cookies import Cookies, SignInSession, is_equal_constant_time
+from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
 from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
 from bot.dashboard.page import BotParts, Forbidden, NotFound, Page, PageData, Request
 from bot.dashboard.pages import (
@@ -118,7 +118,7 @@ class Dashboard:
         self.parts = parts
         self.pages = list_all_pages()
         secure = settings.url.startswith("https:")
-        self.cookies = Cookies(key, parts.now, secure)
+        self.cookies = SignedCookies(key, parts.now, secure)
         self.viewers = ViewerFactory(settings, parts)
         self.live = LiveUpdates(parts)
         self._turn_lock = asyncio.Lock()
@@ -290,7 +290,7 @@ class Dashboard:
             self.parts.get_shared(PageCache).require_current_state()
             confirmation = (
                 outcome.text
-                if isinstance(outcome, Notice)
+                if isinstance(outcome, FormNotice)
                 else CONFIRMATIONS.get(http.scope["path"])
             )
             response = RedirectResponse(

@@ -7,10 +7,10 @@ the events about installations, so they are not listed here.
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
-from bot.github.objects import Installation
+from bot.github.objects import GitHubInstallation
 from bot.github.port import Call, Outcome
 from bot.github.reader import parse_answer
-from bot.record.observed import Lacks
+from bot.record.observed import MissingAppPermissions
 from bot.vocabulary import InstallationId
 
 PERMISSIONS: Mapping[str, Literal["read", "write"]] = {
@@ -66,7 +66,7 @@ EFFECT_IF_MISSING: Mapping[str, str] = {
 _ACCESS_LEVEL_RANK = {"read": 1, "write": 2, "admin": 3}
 
 
-class InstallationGrant(Installation, kw_only=True):
+class InstallationGrant(GitHubInstallation, kw_only=True):
     """An installation together with the permissions and events that it grants to the App."""
 
     permissions: dict[str, str]
@@ -88,12 +88,12 @@ def build_installation_grant_call(installation: InstallationId) -> Call:
     return Call(None, "GET", f"/app/installations/{installation}")
 
 
-def read_missing_grants(outcome: Outcome) -> Lacks:
+def read_missing_grants(outcome: Outcome) -> MissingAppPermissions:
     """Return the needed permissions and events that the installation lacks. Raises Outage if GitHub gives no
     usable answer.
     """
     grant = parse_answer(outcome, InstallationGrant, "an installation")
-    return Lacks(
+    return MissingAppPermissions(
         tuple(
             f"{name}: {PERMISSIONS[name]}" for name in find_missing_permissions(grant.permissions)
         ),

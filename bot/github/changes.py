@@ -13,16 +13,16 @@ import msgspec
 
 from bot.errors import Outage
 from bot.github.objects import (
-    Account,
+    GitHubAccount,
+    GitHubRepository,
+    GitHubShape,
     Id,
-    Repository,
-    Shape,
     parse_review_verdict,
     parse_shape,
     to_instant,
 )
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
-from bot.github.reader import Issue, build_repository_path, parse_answer, require_answer
+from bot.github.reader import RestIssue, build_repository_path, parse_answer, require_answer
 from bot.record.snapshots import Verdict
 from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
@@ -55,23 +55,23 @@ class LastEdit:
     at: Instant
 
 
-class ChangedItem(Issue, kw_only=True):
+class ChangedItem(RestIssue, kw_only=True):
     node_id: str = ""
     comments: int = 0
 
 
-class ChangedComment(Shape):
+class ChangedComment(GitHubShape):
     id: Id
     created_at: datetime
     updated_at: datetime
     node_id: str = ""
     body: str | None = None
-    user: Account | None = None
+    user: GitHubAccount | None = None
     issue_url: str = ""
     pull_request_url: str = ""
 
 
-class Review(Shape):
+class Review(GitHubShape):
     """A review of a pull request in a REST answer.
 
     A review that is not submitted yet has no time, and only its writer sees it.
@@ -80,7 +80,7 @@ class Review(Shape):
     id: Id
     node_id: str = ""
     body: str | None = None
-    user: Account | None = None
+    user: GitHubAccount | None = None
     submitted_at: datetime | None = None
     state: str = ""
     commit_id: str | None = None
@@ -90,21 +90,21 @@ class Review(Shape):
         return parse_review_verdict(self.state)
 
 
-class NumberedItem(Shape):
+class NumberedItem(GitHubShape):
     number: Id
 
 
 class RelatedItem(NumberedItem):
     """The item at the other end of a relation, as an issue event names it."""
 
-    repository: Repository
+    repository: GitHubRepository
 
 
-class Label(Shape):
+class Label(GitHubShape):
     name: str = ""
 
 
-class IssueEvent(Shape):
+class IssueEvent(GitHubShape):
     """An event in the history of an issue, such as a new label. The last four fields name the other end of a relation.
 
     https://docs.github.com/rest/issues/events
@@ -113,31 +113,31 @@ class IssueEvent(Shape):
     id: Id
     event: str
     created_at: datetime
-    actor: Account | None = None
+    actor: GitHubAccount | None = None
     issue: NumberedItem | None = None
     label: Label | None = None
-    assignee: Account | None = None
+    assignee: GitHubAccount | None = None
     sub_issue: RelatedItem | None = None
     parent_issue: RelatedItem | None = None
     blocked_by: RelatedItem | None = None
     blocking: RelatedItem | None = None
 
 
-class PushedRepository(Repository):
+class PushedRepository(GitHubRepository):
     default_branch: str = ""
     pushed_at: datetime | None = None
 
 
-class _Editor(Shape, rename="camel"):
+class _TextEditorAccount(GitHubShape, rename="camel"):
     login: str
     database_id: Id | None = None
     kind: str = msgspec.field(name="__typename", default="User")
 
 
-class _EditedText(Shape, rename="camel"):
+class _EditedText(GitHubShape, rename="camel"):
     id: str
     last_edited_at: datetime | None = None
-    editor: _Editor | None = None
+    editor: _TextEditorAccount | None = None
 
 
 @dataclass(frozen=True, slots=True)

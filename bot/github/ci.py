@@ -10,7 +10,7 @@ from datetime import datetime
 from hashlib import sha256
 
 from bot.github.changes import ListEndpoint
-from bot.github.objects import Id, Shape
+from bot.github.objects import GitHubShape, Id
 
 IS_FAILURE_BY_CONCLUSION = {
     "success": False,
@@ -29,12 +29,12 @@ JOB_TIMEOUT_MESSAGE = "exceeded the maximum execution time"
 """The words in the annotation of a job of GitHub Actions that ran out of time."""
 
 
-class CheckOutput(Shape):
+class CheckOutput(GitHubShape):
     title: str | None = None
     summary: str | None = None
 
 
-class CiApp(Shape):
+class CiApp(GitHubShape):
     slug: str | None = None
 
     @property
@@ -42,7 +42,7 @@ class CiApp(Shape):
         return self.slug == "github-actions"
 
 
-class Check(Shape):
+class Check(GitHubShape):
     """A check run of any CI in a REST answer."""
 
     id: Id
@@ -56,7 +56,7 @@ class Check(Shape):
     app: CiApp | None = None
 
 
-class Status(Shape):
+class Status(GitHubShape):
     """A commit status in a REST answer."""
 
     id: Id
@@ -67,12 +67,12 @@ class Status(Shape):
     target_url: str | None = None
 
 
-class CombinedStatus(Shape):
+class CombinedStatus(GitHubShape):
     sha: str
     statuses: tuple[Status, ...] = ()
 
 
-class WorkflowRun(Shape):
+class WorkflowRun(GitHubShape):
     """A run of a workflow of GitHub Actions."""
 
     id: Id
@@ -88,12 +88,12 @@ class WorkflowRun(Shape):
     run_started_at: datetime | None = None
 
 
-class Step(Shape):
+class WorkflowStep(GitHubShape):
     name: str = ""
     conclusion: str | None = None
 
 
-class Job(Shape):
+class WorkflowJob(GitHubShape):
     """A job of a workflow run.
 
     Its ``id`` is also that of its check run. A job that never started has no steps.
@@ -103,7 +103,7 @@ class Job(Shape):
     name: str = ""
     run_attempt: Id = 1
     conclusion: str | None = None
-    steps: tuple[Step, ...] = ()
+    steps: tuple[WorkflowStep, ...] = ()
 
     @property
     def failed_step(self) -> str | None:
@@ -114,7 +114,7 @@ class Job(Shape):
         return None
 
 
-class Annotation(Shape):
+class CheckAnnotation(GitHubShape):
     message: str | None = None
 
 
@@ -194,20 +194,20 @@ def build_branch_workflow_runs_endpoint(branch: str) -> ListEndpoint[WorkflowRun
     )
 
 
-def build_jobs_endpoint(workflow_run_id: int) -> ListEndpoint[Job]:
+def build_jobs_endpoint(workflow_run_id: int) -> ListEndpoint[WorkflowJob]:
     """Describe the list of the jobs in the newest attempt of a workflow run."""
     return ListEndpoint(
         name="jobs",
         path=f"actions/runs/{workflow_run_id}/jobs",
-        shape=Job,
+        shape=WorkflowJob,
         query=(),
         within="jobs",
         size=100,
     )
 
 
-def build_annotations_endpoint(check_run_id: int) -> ListEndpoint[Annotation]:
+def build_annotations_endpoint(check_run_id: int) -> ListEndpoint[CheckAnnotation]:
     """Describe the list of the annotations of a check run."""
     return ListEndpoint(
-        "annotations", f"check-runs/{check_run_id}/annotations", Annotation, size=100
+        "annotations", f"check-runs/{check_run_id}/annotations", CheckAnnotation, size=100
     )

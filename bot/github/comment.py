@@ -4,7 +4,7 @@ Like :mod:`bot.github.reader`, this module sends nothing.
 """
 
 from bot.frozen import dataclass
-from bot.github.objects import Comment, Shape, to_instant
+from bot.github.objects import Comment, GitHubShape, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_if_present
 from bot.record.comment import CommentKind, split_comment_id
@@ -12,7 +12,7 @@ from bot.record.link import Origin
 from bot.vocabulary import InstallationId, Instant, RepoName
 
 
-class _CommentBody(Shape):
+class _CommentBody(GitHubShape):
     """The field that a review has in common with a comment."""
 
     body: str

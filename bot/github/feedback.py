@@ -10,7 +10,7 @@ from typing import TypeVar
 from bot.errors import Outage
 from bot.github import reader
 from bot.github.changes import ListEndpoint, Review, build_pull_call
-from bot.github.objects import Comment, Pull, Shape, parse_shape
+from bot.github.objects import Comment, GitHubShape, Pull, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.vocabulary import InstallationId, IssueRef
 
@@ -50,17 +50,17 @@ class LineComment(Comment):
     node_id: str = ""
 
 
-class _Node(Shape):
+class _NodeWithId(GitHubShape):
     id: str
 
 
-class _Comments(Shape):
-    nodes: list[_Node | None]
+class _CommentNodes(GitHubShape):
+    nodes: list[_NodeWithId | None]
 
 
-class _ReviewThread(Shape, rename="camel"):
+class _ReviewThread(GitHubShape, rename="camel"):
     is_resolved: bool
-    comments: _Comments
+    comments: _CommentNodes
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,17 +13,17 @@ from typing import TypeVar
 from bot.github import reader
 from bot.github.objects import (
     GHOST,
-    Branch,
     Comment,
     FetchedItem,
+    GitHubShape,
     Pull,
-    Shape,
+    PullBranch,
     parse_shape,
     to_actor,
     to_instant,
 )
 from bot.github.port import Call, Outcome
-from bot.github.reader import Issue, build_repository_path
+from bot.github.reader import RestIssue, build_repository_path
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.record.snapshots import Branches
@@ -69,11 +69,11 @@ class _LineComment(Comment, kw_only=True):
 
 
 class OpenPull(Pull, kw_only=True):
-    head: Branch
+    head: PullBranch
 
 
-class _CrossReferenceSource(Shape):
-    issue: Issue | None = None
+class _CrossReferenceSource(GitHubShape):
+    issue: RestIssue | None = None
 
 
 def build_items_call(installation: InstallationId, repo: RepoName, state: str = "all") -> Call:
@@ -90,7 +90,7 @@ def read_items(outcome: Outcome) -> tuple[FetchedItem, ...]:
 
     Raises Outage, and in particular NotOffered if GitHub does not show the list.
     """
-    return tuple(map(reader.convert_issue, _parse_page(outcome, list[Issue], "items")))
+    return tuple(map(reader.convert_issue, _parse_page(outcome, list[RestIssue], "items")))
 
 
 def build_sub_issues_call(installation: InstallationId, parent: IssueRef) -> Call:

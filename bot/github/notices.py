@@ -27,7 +27,7 @@ def describe_missing_feature(feature: str, problem: str) -> str:
     return f"seems not available: {feature} ({problem}); everything else works"
 
 
-class Notices:
+class ApiWarningTracker:
     """Tracks refused calls, missing features and the announced end of the API, and warns operators.
 
     ``warn`` is called once for each missing feature and each announcement.

@@ -18,7 +18,7 @@ from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
 from bot.text.pull_names import find_issue_number_in_branch
 from bot.text.section import strip_sections
-from bot.text.skills import build_marks
+from bot.text.skills import build_assignee_and_label_marks
 from bot.vocabulary import (
     Instant,
     IssueId,
@@ -48,7 +48,7 @@ deleted one.
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-class Shape(msgspec.Struct, gc=False):
+class GitHubShape(msgspec.Struct, gc=False):
     """The base class of the structs that are parsed from GitHub's JSON. JSON has no reference cycles, so they
     need no garbage collection.
     """
@@ -84,13 +84,13 @@ def to_instant(moment: datetime) -> Instant:
     )
 
 
-class ObjectWithId(Shape):
+class ObjectWithId(GitHubShape):
     """Any object of GitHub's JSON that has a numeric id."""
 
     id: Id
 
 
-class Account(Shape):
+class GitHubAccount(GitHubShape):
     """An account on GitHub. An enterprise has a slug where other accounts have a login."""
 
     id: Annotated[UserId, _ID_RANGE]
@@ -99,22 +99,22 @@ class Account(Shape):
     type: object = None
 
 
-def to_actor(account: Account | None, deleted: Actor = NOBODY) -> Actor:
+def to_actor(account: GitHubAccount | None, deleted: Actor = NOBODY) -> Actor:
     """Convert ``account`` to the log's ``Actor``. Return ``deleted`` if there is no account."""
     if account is None:
         return deleted
     return Actor(account.id, account.login or account.slug or "", account.type == "Bot")
 
 
-class Owner(Shape):
+class GitHubOwner(GitHubShape):
     id: Annotated[UserId, _ID_RANGE]
     login: str
 
 
-class Repository(Shape):
+class GitHubRepository(GitHubShape):
     id: Annotated[RepoId, _ID_RANGE]
     name: str
-    owner: Owner
+    owner: GitHubOwner
     private: bool | None = None
     visibility: str | None = None
     archived: bool | None = None
@@ -141,9 +141,12 @@ class Repository(Shape):
 
 
 def resolve_visibility(visibility_name: str | None, private: bool | None) -> Visibility:
-    """Return the stricter of what the fields ``visibility`` and ``private`` say, and private if in doubt.
+    """Combine GitHub's fields ``visibility`` and ``private`` into a repository's visibility, which is private
+    if in doubt.
 
-    Recorded ``privatized`` events still say ``public``.
+    The name ``internal`` gives ``INTERNAL``, even if ``private`` is true. The name ``public`` gives
+    ``PUBLIC`` unless ``private`` is true, since recorded ``privatized`` events still say ``public``. Without
+    a name, the result is ``PUBLIC`` only if ``private`` is ``False``.
     """
     if not private and (
         visibility_name == "public" or (visibility_name is None and private is False)
@@ -193,7 +196,7 @@ class FetchedItem:
         )
 
 
-class Merge(Shape):
+class Merge(GitHubShape):
     """The ``pull_request`` field of a pull request that appears as an issue. It says when the pull request
     was merged.
     """
@@ -201,7 +204,7 @@ class Merge(Shape):
     merged_at: object = None
 
 
-class Item(Shape):
+class GitHubItem(GitHubShape):
     """An issue or a pull request in GitHub's JSON.
 
     A pull request appears either as itself, with ``merged_at``, or as an issue, with ``pull_request``.
@@ -216,7 +219,7 @@ class Item(Shape):
     state_reason: object = None
     closed_at: datetime | None = None
     merged_at: datetime | None = None
-    user: Account | None = None
+    user: GitHubAccount | None = None
     pull_request: Merge | None = None
     draft: object = None
 
@@ -255,16 +258,18 @@ def extract_label_names(labels: object) -> tuple[str, ...]:
     return tuple([name for name in names if isinstance(name, str)])
 
 
-class IssueWithLabels(Item):
+class IssueWithLabels(GitHubItem):
     """An item together with its labels and assignees."""
 
-    assignees: tuple[Account | None, ...] | None = None
+    assignees: tuple[GitHubAccount | None, ...] | None = None
     labels: object = None
 
     def extract_marks(self) -> Marks:
         """Return the item's ``Marks``, which are derived from its assignees, labels, state reason and title."""
         logins = [user.login for user in self.assignees or () if user and user.login]
-        return build_marks(logins, extract_label_names(self.labels), self.state_reason, self.title)
+        return build_assignee_and_label_marks(
+            logins, extract_label_names(self.labels), self.state_reason, self.title
+        )
 
 
 class BranchRepository(ObjectWithId):
@@ -273,11 +278,11 @@ class BranchRepository(ObjectWithId):
     default_branch: str | None = None
 
 
-class Commit(Shape):
+class GitHubCommit(GitHubShape):
     sha: Sha
 
 
-class Branch(Commit):
+class PullBranch(GitHubCommit):
     """The head or base branch of a pull request, with its commit."""
 
     ref: str = ""
@@ -285,10 +290,10 @@ class Branch(Commit):
     """The repository of the branch, or None once a fork is deleted."""
 
 
-class Pull(Item):
-    head: Branch | None = None
-    base: Branch | None = None
-    merged_by: Account | None = None
+class Pull(GitHubItem):
+    head: PullBranch | None = None
+    base: PullBranch | None = None
+    merged_by: GitHubAccount | None = None
 
     def extract_branches(self, repository: BranchRepository | None = None) -> Branches | None:
         """Return the pull request's branches as the log stores them, or None if the default branch is not known.
@@ -308,12 +313,12 @@ class Pull(Item):
         )
 
 
-class Comment(Shape):
+class Comment(GitHubShape):
     id: CommentNumber
     created_at: datetime
     updated_at: datetime
     body: str | None = None
-    user: Account | None = None
+    user: GitHubAccount | None = None
 
 
 def parse_review_verdict(state: str | None) -> Verdict | None:
@@ -324,10 +329,10 @@ def parse_review_verdict(state: str | None) -> Verdict | None:
     return next((verdict for verdict in Verdict if verdict == (state or "").lower()), None)
 
 
-class Installation(ObjectWithId):
+class GitHubInstallation(ObjectWithId):
     """An installation of the App in GitHub's JSON. Old recordings give its times in seconds."""
 
-    account: Account | None = None
+    account: GitHubAccount | None = None
     updated_at: datetime | Annotated[int, msgspec.Meta(ge=0, le=2**40)] | None = None
     suspended_at: object = None
 

@@ -82,7 +82,7 @@ class _InstallationUsage:
 
 
 @dataclass(frozen=True, slots=True)
-class Allowance:
+class RateLimitAllowance:
     """How much of one rate limit an installation has: ``left`` out of ``most``."""
 
     installation: InstallationId
@@ -234,7 +234,7 @@ class Pacer:
             )
             usage.requests = read_primary_limit(outcome, now) or usage.requests
 
-    def list_allowances(self, now: Instant) -> Iterator[Allowance]:
+    def list_allowances(self, now: Instant) -> Iterator[RateLimitAllowance]:
         """Yield what is left of each rate limit of each installation.
 
         The requests are as in GitHub's last answer, until their reset. The points and the content are as
@@ -245,11 +245,11 @@ class Pacer:
         for installation in sorted(filter(None, self._usages)):
             usage = self._usages[installation]
             if usage.requests is not None and usage.requests[2] > now:
-                yield Allowance(installation, "requests per hour", *usage.requests)
+                yield RateLimitAllowance(installation, "requests per hour", *usage.requests)
             points_left = usage.points.count_remaining(max_points, now)
-            yield Allowance(installation, "points per minute", points_left, max_points)
+            yield RateLimitAllowance(installation, "points per minute", points_left, max_points)
             content_left = usage.content.count_remaining(max_content, now)
-            yield Allowance(installation, "content per hour", content_left, max_content)
+            yield RateLimitAllowance(installation, "content per hour", content_left, max_content)
 
     def _slow_down(self, usage: _InstallationUsage, until: Instant, now: Instant) -> None:
         """Halve the installation's speed after a secondary limit, but only once for calls that were under way

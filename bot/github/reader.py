@@ -16,13 +16,13 @@ from bot.frozen import dataclass, replace
 from bot.github.limits import is_rate_limited
 from bot.github.objects import (
     GHOST,
-    Account,
     FetchedItem,
-    Installation,
+    GitHubAccount,
+    GitHubInstallation,
+    GitHubRepository,
+    GitHubShape,
     IssueWithLabels,
     ObjectWithId,
-    Repository,
-    Shape,
     build_unexpected_answer_error,
     extract_label_names,
     parse_shape,
@@ -56,12 +56,12 @@ A 403 that is not a rate limit does not go away when the call is repeated.
 
 class App(ObjectWithId):
     slug: str
-    owner: Account | None = None
+    owner: GitHubAccount | None = None
     permissions: dict[str, str] | None = None
     events: tuple[str, ...] | None = None
 
 
-class RelationCounts(Shape):
+class RelationCounts(GitHubShape):
     """The numbers of an issue's sub-issues or dependencies, as GitHub sums them up."""
 
     total: int | None = None
@@ -69,7 +69,7 @@ class RelationCounts(Shape):
     total_blocking: int | None = None
 
 
-class Issue(IssueWithLabels, kw_only=True):
+class RestIssue(IssueWithLabels, kw_only=True):
     """An item in a REST answer. It names its repository only in ``repository_url``."""
 
     repository_url: str
@@ -78,7 +78,7 @@ class Issue(IssueWithLabels, kw_only=True):
     issue_dependencies_summary: RelationCounts | None = None
 
 
-class _Role(Shape):
+class _UserPermission(GitHubShape):
     permission: str
     role_name: str | None = None
     user: ObjectWithId | None = None
@@ -88,8 +88,8 @@ class _Collaborator(ObjectWithId):
     role_name: str | None = None
 
 
-class _RepositoryPage(Shape):
-    repositories: list[Repository]
+class _RepositoryPage(GitHubShape):
+    repositories: list[GitHubRepository]
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,7 +132,7 @@ def read_permission(outcome: Outcome, user: UserId, *, or_unknown: bool = False)
         return Permission.UNKNOWN
     if answer.status in (404, 410):
         return Permission.NONE
-    role = parse_answer(answer, _Role, "a permission")
+    role = parse_answer(answer, _UserPermission, "a permission")
     if role.user is None or role.user.id != user:
         return Permission.NONE
     # An organisation's own role counts as the built-in permission that it is based on.
@@ -150,11 +150,11 @@ def build_item_call(installation: InstallationId, ref: IssueRef) -> Call:
 
 
 def read_item(outcome: Outcome) -> FetchedItem | None:
-    issue = parse_if_present(outcome, Issue, "an item")
+    issue = parse_if_present(outcome, RestIssue, "an item")
     return None if issue is None else convert_issue(issue)
 
 
-def convert_issue(issue: Issue) -> FetchedItem:
+def convert_issue(issue: RestIssue) -> FetchedItem:
     """Convert an item of a REST answer to a ``FetchedItem`` with all its fields. Raises Outage if it names no
     repository.
     """
@@ -197,13 +197,13 @@ def build_repository_call(installation: InstallationId, name: RepoName) -> Call:
 
 
 def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
-    repository = parse_if_present(outcome, Repository, "a repository")
+    repository = parse_if_present(outcome, GitHubRepository, "a repository")
     return None if repository is None else repository.to_snapshot()
 
 
 def is_selected_repository(outcome: Outcome, selection: RepositorySelection) -> bool:
     """Return whether the outcome shows a repository that ``selection`` includes."""
-    repository = parse_if_present(outcome, Repository, "a repository")
+    repository = parse_if_present(outcome, GitHubRepository, "a repository")
     return repository is not None and is_selected(selection, repository.to_candidate())
 
 
@@ -234,7 +234,9 @@ def build_user_call(installation: InstallationId, login: str) -> Call:
 def read_user(outcome: Outcome) -> Actor | None:
     answer = require_answer(outcome, "a user")
     return (
-        None if answer.status in (404, 410) else to_actor(parse_answer(answer, Account, "a user"))
+        None
+        if answer.status in (404, 410)
+        else to_actor(parse_answer(answer, GitHubAccount, "a user"))
     )
 
 
@@ -251,7 +253,7 @@ def read_installations(outcome: Outcome) -> tuple[FetchedInstallation, ...]:
     return tuple(
         map(
             _convert_installation,
-            parse_answer(outcome, list[Installation], "the accounts to serve"),
+            parse_answer(outcome, list[GitHubInstallation], "the accounts to serve"),
         )
     )
 
@@ -278,7 +280,7 @@ def read_repositories(
     )
 
 
-def read_full_repositories(outcome: Outcome) -> list[Repository]:
+def read_full_repositories(outcome: Outcome) -> list[GitHubRepository]:
     """Return the repositories of one page, with the fields that a snapshot lacks."""
     return parse_answer(outcome, _RepositoryPage, "repositories").repositories
 
@@ -292,7 +294,7 @@ def build_repository_installation_call(name: RepoName) -> Call:
 
 
 def read_installation(outcome: Outcome) -> FetchedInstallation | None:
-    installation = parse_if_present(outcome, Installation, "an installation")
+    installation = parse_if_present(outcome, GitHubInstallation, "an installation")
     return None if installation is None else _convert_installation(installation)
 
 
@@ -367,7 +369,7 @@ def parse_if_present(outcome: Outcome, shape: type[T], subject: str) -> T | None
     )
 
 
-def _convert_installation(installation: Installation) -> FetchedInstallation:
+def _convert_installation(installation: GitHubInstallation) -> FetchedInstallation:
     if installation.account is None:
         raise build_unexpected_answer_error("an installation", "it has no account")
     return FetchedInstallation(

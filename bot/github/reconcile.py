@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from bot.errors import Outage
-from bot.github.objects import Shape, to_instant
+from bot.github.objects import GitHubShape, to_instant
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered, build_next_page_call, parse_answer, require_answer
 from bot.system.http_date import parse_http_instant
@@ -23,7 +23,7 @@ MAX_TRIES_PER_PAGE = 3
 """How often each page after the first is tried, so that one error does not discard a long list."""
 
 
-class _AttemptJson(Shape):
+class _AttemptJson(GitHubShape):
     id: AttemptId
     guid: DeliveryId
     delivered_at: datetime
@@ -32,12 +32,12 @@ class _AttemptJson(Shape):
     action: str | None = None
 
 
-class _Request(Shape):
+class _DeliveryRequest(GitHubShape):
     payload: dict[str, object] | None = None
 
 
-class _Delivery(Shape):
-    request: _Request
+class _DeliveryWithRequest(GitHubShape):
+    request: _DeliveryRequest
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +82,7 @@ class DeliveryWindow:
 
 
 @dataclass(frozen=True, slots=True)
-class MissedDeliveries:
+class MissedDeliveryReport:
     """The deliveries that did not arrive, among all that GitHub sent before ``upto``."""
 
     missing: tuple[DeliveryAttempt, ...]
@@ -95,7 +95,7 @@ async def find_missed_deliveries(
     window: DeliveryWindow,
     has_arrived: Callable[[DeliveryAttempt], bool],
     send: Callable[[Call], Awaitable[Outcome]],
-) -> MissedDeliveries | None:
+) -> MissedDeliveryReport | None:
     """Return the last attempt of each delivery in ``window`` that did not arrive, oldest first.
 
     The status of an attempt is not reliable: a refused connection looks like many other failures, and another
@@ -129,7 +129,7 @@ async def find_missed_deliveries(
         key=lambda attempt: (attempt.at, attempt.id),
     )
     awaited = (attempt for attempt in expected if attempt.at >= end and not has_arrived(attempt))
-    return MissedDeliveries(tuple(missing), end, tuple(awaited))
+    return MissedDeliveryReport(tuple(missing), end, tuple(awaited))
 
 
 async def _fetch_page_with_retry(
@@ -180,7 +180,7 @@ def read_delivery_payload(outcome: Outcome) -> bytes:
 
     Raises NotOffered if GitHub does not show the payload, and Outage if it gives no usable answer.
     """
-    payload = parse_answer(outcome, _Delivery, "a delivery").request.payload
+    payload = parse_answer(outcome, _DeliveryWithRequest, "a delivery").request.payload
     if payload is None:
         raise NotOffered("GitHub shows a delivery without its payload")
     return json.dumps(payload).encode()

@@ -7,7 +7,7 @@ https://docs.github.com/rest/reactions/reactions#list-reactions-for-an-issue-com
 from datetime import datetime
 
 from bot.frozen import dataclass
-from bot.github.objects import GHOST, Account, ObjectWithId, to_actor, to_instant
+from bot.github.objects import GHOST, GitHubAccount, ObjectWithId, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer
 from bot.record.comment import CommentKind, split_comment_id
@@ -18,14 +18,14 @@ from bot.vocabulary import CommentId, InstallationId, Instant, RepoName
 _IS_THUMBS_UP = {"+1": True, "-1": False}
 
 
-class Reaction(ObjectWithId):
+class GitHubReaction(ObjectWithId):
     content: str
     created_at: datetime
-    user: Account | None = None
+    user: GitHubAccount | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class Thumb:
+class ThumbReaction:
     """A thumbs-up or thumbs-down reaction."""
 
     id: int
@@ -57,18 +57,18 @@ def build_reactions_call(installation: InstallationId, repo: RepoName, text: Ori
     return Call(installation, "GET", path, (("per_page", "100"),))
 
 
-def read_thumbs(outcome: Outcome) -> tuple[Thumb, ...]:
+def read_thumbs(outcome: Outcome) -> tuple[ThumbReaction, ...]:
     """Return the thumbs that people, not bots, have given, oldest first. Raises Outage if GitHub gives no
     usable answer.
     """
     thumbs = (
-        Thumb(
+        ThumbReaction(
             reaction.id,
             to_actor(reaction.user, GHOST),
             _IS_THUMBS_UP[reaction.content],
             to_instant(reaction.created_at),
         )
-        for reaction in parse_answer(outcome, list[Reaction], "reactions")
+        for reaction in parse_answer(outcome, list[GitHubReaction], "reactions")
         if reaction.content in _IS_THUMBS_UP
     )
     return tuple(thumb for thumb in thumbs if thumb.by.login and not thumb.by.bot)

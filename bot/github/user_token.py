@@ -22,7 +22,7 @@ from bot.github.reader import (
     read_repositories,
 )
 from bot.record.observed import STAND_IN_USER_ID
-from bot.record.policy import is_left_out_by_name
+from bot.record.policy import is_repository_excluded_by_name
 from bot.state.imports import make_token_installation_id
 from bot.state.model import State
 from bot.vocabulary import InstallationId, RepoName, UserId
@@ -158,7 +158,11 @@ class UserTokenGitHub:
             if repository.installation in installations
         )
         names = (repository.snapshot.name for repository in repositories)
-        return [name for name in names if not is_left_out_by_name(state.policy.selection, name)]
+        return [
+            name
+            for name in names
+            if not is_repository_excluded_by_name(state.policy.selection, name)
+        ]
 
     async def _can_push_to_any_repository(self) -> bool:
         """Return whether the token may push to at least one repository of the served owners. Raises Outage."""

@@ -14,12 +14,14 @@ MAX_KEY_CHARACTERS = 1_024
 
 
 def validate_batch(batch: Sequence[Proposal]) -> int:
-    """Check the sizes, kinds and keys of ``batch``, and return its size in bytes, texts included.
+    """Check the sizes, kinds and keys of ``batch``, and return its approximate size.
 
-    Raises ``Refused`` for a batch that the log never accepts.
+    The size is the number of bytes in the payloads plus the number of characters in the texts. The limits
+    that are checked here apply to the payloads only. Raises ``Refused`` for a batch that the log never
+    accepts.
     """
     payload_bytes = 0
-    text_bytes = 0
+    text_characters = 0
     for proposal in batch:
         if len(proposal.payload) > MAX_ENTRY_BYTES:
             raise Refused(f"an entry has {len(proposal.payload)} bytes, {MAX_ENTRY_BYTES} at most")
@@ -29,10 +31,10 @@ def validate_batch(batch: Sequence[Proposal]) -> int:
             raise Refused(f"kind and key: valid Unicode of at most {MAX_KEY_CHARACTERS} characters")
         payload_bytes += len(proposal.payload)
         for text in proposal.texts:
-            text_bytes += len(text.content)
+            text_characters += len(text.content)
     if payload_bytes > MAX_BATCH_BYTES:
         raise Refused(f"a batch has {payload_bytes} bytes, {MAX_BATCH_BYTES} at most")
-    return payload_bytes + text_bytes
+    return payload_bytes + text_characters
 
 
 def find_required_term(batch: Sequence[Proposal]) -> Term | None:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
 from struct import Struct
 
-from bot.log.history import DEDUPLICATION_WINDOW_MS, Head, LogCheck, Slot
+from bot.log.history import DEDUPLICATION_WINDOW_MS, CommittedHead, LogCheck, LogSlot
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant
 
@@ -41,8 +41,8 @@ def hash_entry(previous: bytes, committed: CommittedEntry) -> bytes:
 
 
 def build_committed_entries(
-    head: Head,
-    slots: Sequence[Slot],
+    head: CommittedHead,
+    slots: Sequence[LogSlot],
     first_times: Mapping[tuple[str, str], Instant],
     once_kinds: frozenset[str],
 ) -> list[tuple[CommittedEntry, bytes]]:

@@ -12,7 +12,7 @@ import apsw
 import structlog
 
 from bot.errors import Misconfigured
-from bot.log.history import Head
+from bot.log.history import CommittedHead
 from bot.log.schema import open_reader
 from bot.system.private_files import ensure_private_file, write_private_file
 
@@ -51,7 +51,7 @@ class FileGuard:
     committed. Any thread may call :meth:`check`.
     """
 
-    def __init__(self, path: Path, vfs: str | None, get_head: Callable[[], Head]) -> None:
+    def __init__(self, path: Path, vfs: str | None, get_head: Callable[[], CommittedHead]) -> None:
         self._path = path
         self._vfs = vfs
         self._get_head = get_head

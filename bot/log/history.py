@@ -37,7 +37,7 @@ def find_no_erased_texts(_: Entry) -> tuple[TextId, ...]:
 
 
 @dataclass(frozen=True, slots=True)
-class Slot:
+class LogSlot:
     """A log entry that has been appended, but may not be committed yet."""
 
     index: Index
@@ -75,7 +75,7 @@ class Change:
     vote: Vote | None = None
     cut_after: Index | None = None
     """If set, the uncommitted slots after this index are deleted."""
-    slots: Sequence[Slot] = ()
+    slots: Sequence[LogSlot] = ()
     commit_to: Index | None = None
     """If set, the slots up to this index are committed."""
     sync: bool = True
@@ -89,7 +89,7 @@ class Change:
 
 
 @dataclass(frozen=True, slots=True)
-class Head:
+class CommittedHead:
     """Describes the last committed entry. Before the first one, it has index 0, 32 zero bytes as its hash,
     and no time.
     """
@@ -100,7 +100,7 @@ class Head:
 
 
 @dataclass(frozen=True, slots=True)
-class Tip:
+class LogTip:
     """The index and term of the last slot, committed or not. Both are 0 before the first slot."""
 
     index: Index = START_INDEX
@@ -108,7 +108,7 @@ class Tip:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class StoredSnapshot:
     """The state folded up to ``index``. Only the same ``fold_version`` can read the blob."""
 
     index: Index
@@ -136,7 +136,7 @@ class LogCheck:
 class HistoryReader(Protocol):
     """Reads the committed log. Its methods are safe to call from any thread."""
 
-    def get_head(self) -> Head:
+    def get_head(self) -> CommittedHead:
         """Return the index, hash and time of the last committed entry."""
 
     def read_page(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[CommittedEntry, ...]:
@@ -188,7 +188,7 @@ class HistoryReader(Protocol):
         and up to ``upto``.
         """
 
-    def get_latest_snapshot(self, fold_version: int) -> Snapshot | None:
+    def get_latest_snapshot(self, fold_version: int) -> StoredSnapshot | None:
         """Return the newest snapshot that was made with ``fold_version``, or None."""
 
     def verify(self) -> LogCheck:
@@ -208,10 +208,10 @@ class History(HistoryReader, Protocol):
     def get_vote(self) -> Vote:
         """Return the stored consensus state of this replica."""
 
-    def get_tip(self) -> Tip:
+    def get_tip(self) -> LogTip:
         """Return the index and term of the last slot, committed or not."""
 
-    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[LogSlot, ...]:
         """Return the slots after the index ``after``, committed or not, with the texts that were stored with them.
 
         There may be fewer than ``limit`` if they have more than a megabyte.
@@ -228,13 +228,13 @@ class History(HistoryReader, Protocol):
         ``NotCommitted`` or ``OutcomeUnknown`` is raised, and no further change is accepted.
         """
 
-    def save_snapshot(self, snapshot: Snapshot) -> None:
+    def save_snapshot(self, snapshot: StoredSnapshot) -> None:
         """Store ``snapshot``, and delete all but the newest :data:`MAX_SNAPSHOTS` snapshots."""
 
     def close(self) -> None: ...
 
 
-def validate_write(change: Change, head: Head, tip: Tip, vote: Vote) -> None:
+def validate_write(change: Change, head: CommittedHead, tip: LogTip, vote: Vote) -> None:
     """Raise ``BrokenInvariant`` if ``change`` does not fit the log.
 
     The term and the number of starts must not fall, and slots must be appended without gaps. A cut or a

@@ -24,11 +24,11 @@ from bot.log.history import (
     ENTRIES_PER_PAGE,
     MAX_SNAPSHOTS,
     Change,
+    CommittedHead,
     ErasedTextFinder,
-    Head,
-    Slot,
-    Snapshot,
-    Tip,
+    LogSlot,
+    LogTip,
+    StoredSnapshot,
     Vote,
     find_no_erased_texts,
     validate_write,
@@ -122,16 +122,16 @@ class Ledger(LedgerReader):
             self._record_fault(error)
         self._raise_if_stopped()
 
-    def get_head(self) -> Head:
+    def get_head(self) -> CommittedHead:
         return self._head
 
     def get_vote(self) -> Vote:
         return self._vote
 
-    def get_tip(self) -> Tip:
+    def get_tip(self) -> LogTip:
         return self._tip
 
-    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[LogSlot, ...]:
         with self._read_lock:
             return tables.read_slots(self._read_db, after, limit)
 
@@ -160,12 +160,12 @@ class Ledger(LedgerReader):
             self._uncommitted_slots = slots[len(slots_to_commit) :]
             self._vote = change.vote or self._vote
             if change.slots:
-                self._tip = Tip(change.slots[-1].index, change.slots[-1].term)
+                self._tip = LogTip(change.slots[-1].index, change.slots[-1].term)
             elif change.cut_after is not None:
                 self._tip = super().get_tip()
             if hashed_entries:
                 last, digest = hashed_entries[-1]
-                self._head = Head(last.entry.index, digest, last.entry.recorded_at)
+                self._head = CommittedHead(last.entry.index, digest, last.entry.recorded_at)
             if erased_texts:
                 self.truncate_wal()
             return tuple(committed for committed, _ in hashed_entries)
@@ -192,7 +192,7 @@ class Ledger(LedgerReader):
                 self._set_meta("copied-upto", str(self._tip.index))
         return Index(int(self.get_meta("copied-upto") or 0))
 
-    def save_snapshot(self, snapshot: Snapshot) -> None:
+    def save_snapshot(self, snapshot: StoredSnapshot) -> None:
         values = (snapshot.index, snapshot.fold_version, snapshot.state_hash, snapshot.blob)
         with self._write_lock:
             self._raise_if_stopped()
@@ -232,7 +232,9 @@ class Ledger(LedgerReader):
         if erased_texts:
             tables.erase_texts(self._db, erased_texts)
 
-    def _prepare_commit(self, slots: Sequence[Slot]) -> tuple[tables.HashedEntries, list[TextId]]:
+    def _prepare_commit(
+        self, slots: Sequence[LogSlot]
+    ) -> tuple[tables.HashedEntries, list[TextId]]:
         """Return the committed entries for ``slots`` with their hashes, and the texts that they erase. It
         writes nothing.
         """
@@ -292,8 +294,8 @@ class Ledger(LedgerReader):
         self._checkpointer.note_wal_size(pages)
         return apsw.SQLITE_OK
 
-    def _read_uncommitted_slots(self) -> list[Slot]:
-        slots: list[Slot] = []
+    def _read_uncommitted_slots(self) -> list[LogSlot]:
+        slots: list[LogSlot] = []
         while page := self.slots(slots[-1].index if slots else self._head.index):
             slots += page
         return slots

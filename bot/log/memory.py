@@ -13,12 +13,12 @@ from bot.log.history import (
     MAX_SNAPSHOTS,
     START_INDEX,
     Change,
+    CommittedHead,
     ErasedTextFinder,
-    Head,
     LogCheck,
-    Slot,
-    Snapshot,
-    Tip,
+    LogSlot,
+    LogTip,
+    StoredSnapshot,
     Vote,
     find_no_erased_texts,
     validate_write,
@@ -39,26 +39,26 @@ class MemoryHistory:
     ) -> None:
         self._once_kinds = frozenset(once_kinds)
         self._find_erased_texts = erases
-        self._slots: list[Slot] = []
+        self._slots: list[LogSlot] = []
         self._hashed_entries: list[tuple[CommittedEntry, bytes]] = []
         self._indexes_by_key: dict[str, set[Index]] = {}
         self._first_times: dict[tuple[str, str], Instant] = {}
         self._texts: dict[TextId, tuple[Text, Index]] = {}
-        self._snapshots: dict[tuple[int, Index], Snapshot] = {}
+        self._snapshots: dict[tuple[int, Index], StoredSnapshot] = {}
         self._vote = Vote()
         self._records: dict[str, dict[int, bytes]] = {}
 
     def get_vote(self) -> Vote:
         return self._vote
 
-    def get_tip(self) -> Tip:
-        return Tip(self._slots[-1].index, self._slots[-1].term) if self._slots else Tip()
+    def get_tip(self) -> LogTip:
+        return LogTip(self._slots[-1].index, self._slots[-1].term) if self._slots else LogTip()
 
-    def get_head(self) -> Head:
+    def get_head(self) -> CommittedHead:
         if not self._hashed_entries:
-            return Head()
+            return CommittedHead()
         committed, digest = self._hashed_entries[-1]
-        return Head(committed.entry.index, digest, committed.entry.recorded_at)
+        return CommittedHead(committed.entry.index, digest, committed.entry.recorded_at)
 
     def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         head = self.get_head()
@@ -107,10 +107,10 @@ class MemoryHistory:
             if text_and_index[1] <= after
         }
 
-    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[LogSlot, ...]:
         return tuple(self._keep_own_texts(slot) for slot in self._slots[after : after + limit])
 
-    def _keep_own_texts(self, slot: Slot) -> Slot:
+    def _keep_own_texts(self, slot: LogSlot) -> LogSlot:
         """Return ``slot`` with only those texts that still exist and were first stored with it."""
         existing_texts = tuple(text for text in slot.texts if text.id in self._texts)
         own_texts = tuple(text for text in existing_texts if self._texts[text.id][1] == slot.index)
@@ -179,12 +179,12 @@ class MemoryHistory:
         )
         return tuple((stored_id, index) for index, stored_id in sorted(matches))
 
-    def save_snapshot(self, snapshot: Snapshot) -> None:
+    def save_snapshot(self, snapshot: StoredSnapshot) -> None:
         self._snapshots[snapshot.fold_version, snapshot.index] = snapshot
         for old in sorted(self._snapshots, key=lambda key: key[1])[:-MAX_SNAPSHOTS]:
             del self._snapshots[old]
 
-    def get_latest_snapshot(self, fold_version: int) -> Snapshot | None:
+    def get_latest_snapshot(self, fold_version: int) -> StoredSnapshot | None:
         candidates = [
             snapshot
             for snapshot in self._snapshots.values()

@@ -62,7 +62,7 @@ class Status:
 
 
 @dataclass(frozen=True, slots=True)
-class Guarantees:
+class LogGuarantees:
     """The durability and fault tolerance that an implementation of the log guarantees."""
 
     durable: bool
@@ -106,7 +106,7 @@ class ConsensusLog(Log, Protocol):
     """The log with everything that a replica needs to take part in it. Call all methods from one asyncio loop."""
 
     @property
-    def guarantees(self) -> Guarantees: ...
+    def guarantees(self) -> LogGuarantees: ...
 
     async def claim_leadership(self) -> Fence:
         """Start a new term and become its leader. :data:`TERM_STARTED` is committed when this returns."""

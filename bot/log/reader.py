@@ -17,7 +17,14 @@ from typing import Any, Self
 import apsw
 
 from bot.log.chain import verify_chain
-from bot.log.history import ENTRIES_PER_PAGE, START_INDEX, Head, LogCheck, Snapshot, Tip
+from bot.log.history import (
+    ENTRIES_PER_PAGE,
+    START_INDEX,
+    CommittedHead,
+    LogCheck,
+    LogTip,
+    StoredSnapshot,
+)
 from bot.log.jsonl_export import encode_line
 from bot.log.schema import close_connection, open_reader
 from bot.log.tables import Row
@@ -74,13 +81,13 @@ class LedgerReader:
         with self._read_lock:
             close_connection(self._read_db)
 
-    def get_head(self) -> Head:
+    def get_head(self) -> CommittedHead:
         row = self._fetch_one(_SELECT_HEAD, ())
-        return Head(Index(row[0]), row[1], Instant(row[2])) if row else Head()
+        return CommittedHead(Index(row[0]), row[1], Instant(row[2])) if row else CommittedHead()
 
-    def get_tip(self) -> Tip:
+    def get_tip(self) -> LogTip:
         row = self._fetch_one("SELECT idx, term FROM entries ORDER BY idx DESC LIMIT 1", ())
-        return Tip(*row) if row else Tip()
+        return LogTip(*row) if row else LogTip()
 
     def get_meta(self, name: str) -> str | None:
         """Return a named value that is kept beside the log, such as a field of ``Vote``, or None."""
@@ -204,9 +211,9 @@ class LedgerReader:
             for (stored_id,) in self._fetch_all(_SELECT_TEXT_IDS_OF_ENTRY, (index,))
         )
 
-    def get_latest_snapshot(self, fold_version: int) -> Snapshot | None:
+    def get_latest_snapshot(self, fold_version: int) -> StoredSnapshot | None:
         row = self._fetch_one(_SELECT_LATEST_SNAPSHOT, (fold_version,))
-        return Snapshot(Index(row[0]), row[1], StateHash(row[2]), row[3]) if row else None
+        return StoredSnapshot(Index(row[0]), row[1], StateHash(row[2]), row[3]) if row else None
 
     def get_newest_fold_version(self) -> int:
         """Return the highest fold version with which a snapshot was made, or 0 if there is no snapshot."""

@@ -7,7 +7,7 @@ import asyncio
 from collections.abc import Callable
 from time import thread_time
 
-from bot.log.history import Snapshot
+from bot.log.history import StoredSnapshot
 from bot.log.ledger import Ledger
 from bot.state.model import State
 
@@ -29,7 +29,7 @@ class SnapshotSaver:
         self,
         ledger: Ledger,
         state: Callable[[], State],
-        snapshot_of: Callable[[State], Snapshot | None],
+        snapshot_of: Callable[[State], StoredSnapshot | None],
     ) -> None:
         self._ledger = ledger
         self._state = state

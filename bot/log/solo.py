@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
 from bot.log.errors import NotCommitted, Overloaded, Stopped
 from bot.log.history import History
-from bot.log.port import TERM_STARTED, Fence, Guarantees, Receipt, ReplicaRole, Status
+from bot.log.port import TERM_STARTED, Fence, LogGuarantees, Receipt, ReplicaRole, Status
 from bot.log.tail import LogTail
 from bot.log.writer import AppendRequest, GroupCommitWriter, WriterCallbacks
 from bot.record.entry import CommittedEntry, Proposal
@@ -33,8 +33,8 @@ class SoloLog:
         self._waiting_proposals = 0
 
     @property
-    def guarantees(self) -> Guarantees:
-        return Guarantees(
+    def guarantees(self) -> LogGuarantees:
+        return LogGuarantees(
             self._history.is_durable, replicas=1, tolerated_crashes=0, byzantine=False
         )
 

@@ -13,7 +13,7 @@ from typing import Any
 import apsw
 
 from bot.frozen import replace
-from bot.log.history import Slot
+from bot.log.history import LogSlot
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry
 from bot.record.text import Place, Text
 from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
@@ -22,10 +22,10 @@ Row = tuple[Any, ...]
 """A row as SQLite returns it; its columns depend on the statement."""
 
 
-def parse_slot_row(row: Row) -> Slot:
+def parse_slot_row(row: Row) -> LogSlot:
     """Build a slot from a row with its index, term, kind, key, payload, time and mark."""
     index, term, kind, key, payload, stamped_at, mark = row
-    return Slot(
+    return LogSlot(
         index=Index(index),
         term=Term(term),
         kind=kind,
@@ -83,12 +83,12 @@ _PUT_RECORDS = "INSERT OR REPLACE INTO records VALUES {}"
 _DELETE_RECORD = "DELETE FROM records WHERE kind = ? AND number = ?"
 
 
-def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[Slot, ...]:
+def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[LogSlot, ...]:
     """Return up to ``limit`` slots after the index ``after``, with their texts.
 
     The result ends early with the slot that brings its size to a megabyte.
     """
-    slots: dict[Index, Slot] = {}
+    slots: dict[Index, LogSlot] = {}
     size = 0
     with db, closing(db.execute(_SELECT_SLOTS, (after, limit))) as rows:
         for row in rows:
@@ -119,7 +119,9 @@ def delete_slots_after(db: apsw.Connection, after: Index) -> None:
     db.execute("DELETE FROM texts WHERE idx > ?", (after,))
 
 
-def store_slots(db: apsw.Connection, slots: Sequence[Slot], hashed_entries: HashedEntries) -> None:
+def store_slots(
+    db: apsw.Connection, slots: Sequence[LogSlot], hashed_entries: HashedEntries
+) -> None:
     """Insert ``slots``, and mark ``hashed_entries`` as committed, whether they are among these slots or older."""
     commit_columns = {
         committed.entry.index: (committed.entry.recorded_at, committed.first, digest)

@@ -11,7 +11,7 @@ from dataclasses import replace
 from queue import SimpleQueue
 
 from bot.frozen import dataclass
-from bot.log.history import Change, History, Slot
+from bot.log.history import Change, History, LogSlot
 from bot.log.port import Receipt
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
@@ -175,7 +175,7 @@ class GroupCommitWriter:
         last_index = self._history.get_tip().index
         proposals = [proposal for request in group for proposal in request.proposals]
         slots = [
-            Slot(
+            LogSlot(
                 index=Index(last_index + offset),
                 term=vote.term,
                 kind=proposal.kind,

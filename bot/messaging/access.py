@@ -10,7 +10,7 @@ from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.port import GitHub
 from bot.messaging.label_names import LabelNameCache
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import (
@@ -66,14 +66,16 @@ class RepositoryAccess:
             asyncio.Lock
         )
 
-    async def filter_visible(self, grant: Grant, repos: Iterable[RepoId]) -> frozenset[RepoId]:
+    async def filter_visible(
+        self, grant: ApiTokenGrant, repos: Iterable[RepoId]
+    ) -> frozenset[RepoId]:
         """Return those of ``repos`` that the holder of ``grant`` may see."""
         if grant.agent:
             roles = await self.fetch_agent_roles(grant, repos)
             return frozenset(repo for repo, role in roles.items() if role is not Permission.NONE)
         return frozenset([repo for repo in repos if await self._can_see(grant, repo)])
 
-    def get_agent_and_user(self, grant: Grant) -> tuple[Agent, Actor | None]:
+    def get_agent_and_user(self, grant: ApiTokenGrant) -> tuple[Agent, Actor | None]:
         """Return the agent that ``grant`` belongs to, and the user that it acts for, if any.
 
         Raises UserMistake if the agent may do nothing: it is no longer registered, or its user has not
@@ -92,7 +94,7 @@ class RepositoryAccess:
         return agent, user
 
     async def fetch_agent_roles(
-        self, grant: Grant, repos: Iterable[RepoId]
+        self, grant: ApiTokenGrant, repos: Iterable[RepoId]
     ) -> dict[RepoId, Permission]:
         """Return the permission that an agent has in each of ``repos``.
 
@@ -132,7 +134,7 @@ class RepositoryAccess:
                 roles[repo] = Permission.READ
         return roles
 
-    async def resolve_repository(self, grant: Grant, name: str) -> RepoId:
+    async def resolve_repository(self, grant: ApiTokenGrant, name: str) -> RepoId:
         """Return the id of the visible repository that is called ``owner/name`` or ``name``.
 
         Raises UserMistake if there is not exactly one. The error is the same for a hidden and for an unknown
@@ -201,7 +203,7 @@ class RepositoryAccess:
         )
         return cached if is_fresh else None
 
-    async def _can_see(self, grant: Grant, repo: RepoId) -> bool:
+    async def _can_see(self, grant: ApiTokenGrant, repo: RepoId) -> bool:
         """Return whether the holder of ``grant``, who is not an agent, may see ``repo``."""
         state = self.state()
         repository = state.repositories.get(repo)

@@ -16,7 +16,7 @@ REBUILD_ADVICE = "delete it; it is made again from the log"
 """The default advice for an operator whose database file is damaged."""
 
 
-class Database:
+class LazyDatabase:
     """A SQLite database that is opened at its first use. Without a ``path`` it is in memory.
 
     Its methods raise Outage.

@@ -8,12 +8,12 @@ from collections.abc import Callable
 
 from bot.errors import Outage
 from bot.github import listing, reader
-from bot.github.objects import Shape
+from bot.github.objects import GitHubShape
 from bot.github.port import Call, GitHub
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 CACHE_TTL_MS = Duration(600_000)
@@ -22,7 +22,7 @@ RETRY_DELAY_MS = Duration(60_000)
 """How long GitHub is not asked again after it gave no answer."""
 
 
-class _Label(Shape):
+class _LabelWithName(GitHubShape):
     name: str
 
 
@@ -37,7 +37,7 @@ class _RepositoryLabels:
         self.names_by_issue: dict[tuple[int, tuple[str, ...]], list[str] | None] = {}
         """The label names that were fetched for single issues, by the issue's number and its label digests."""
         for name in names or ():
-            self.names_by_digest[hash_label(name)].append(name)
+            self.names_by_digest[hash_label_as_skill(name)].append(name)
 
 
 class LabelNameCache:
@@ -65,7 +65,11 @@ class LabelNameCache:
         if names is None:
             return None
         return sorted(
-            {strip_invisible_characters(name) for name in names if hash_label(name) in digests}
+            {
+                strip_invisible_characters(name)
+                for name in names
+                if hash_label_as_skill(name) in digests
+            }
         )
 
     async def _resolve_digests(self, item: IssueId, digests: tuple[str, ...]) -> list[str] | None:
@@ -102,7 +106,7 @@ class LabelNameCache:
             labels = await listing.fetch_all_pages(
                 self._github.send,
                 call,
-                lambda page: reader.parse_answer(page, list[_Label], "labels"),
+                lambda page: reader.parse_answer(page, list[_LabelWithName], "labels"),
             )
         except Outage:
             return None

@@ -78,7 +78,9 @@ class Peers(Protocol):
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         """Call ``handler`` whenever the last connection to a member has closed, or has been silent for seconds."""
 
-    def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
+    def update_connections_and_revocations(
+        self, addresses: Mapping[str, str], revoked: Collection[str]
+    ) -> None:
         """Keep a connection to each member in ``addresses``, and refuse certificates whose serials are in
         ``revoked``.
         """

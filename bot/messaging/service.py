@@ -31,10 +31,10 @@ from bot.messaging.jobs.worker import JOBS_PER_QUEUE, JobPerformer, JobWorker
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.peers import GroupView
 from bot.messaging.tokens import OPERATOR_GRANT, TokenManager
-from bot.record.clients import Grant, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.payload import Payload
 from bot.state.model import State
-from bot.system.supervisor import RestartablePart, Supervisor
+from bot.system.supervisor import RestartablePart, TaskSupervisor
 from bot.vocabulary import Instant
 
 
@@ -46,10 +46,10 @@ class MessagingDependencies:
     """The entries that ``log`` has committed, on this replica's disk."""
     log: Log
     now: Callable[[], Instant]
-    supervisor: Supervisor
+    supervisor: TaskSupervisor
 
 
-class Messaging(Collector):
+class MessagingService(Collector):
     """Owns and runs the event feed, the tokens, the job queues and the published topics of a bot."""
 
     def __init__(
@@ -84,7 +84,7 @@ class Messaging(Collector):
         self._is_bus_shared = not isinstance(bus, SqliteBus)
         self._supervisor = dependencies.supervisor
         self._parts: dict[str, RestartablePart] = {}
-        self._published_grants: set[Grant] = set()
+        self._published_grants: set[ApiTokenGrant] = set()
         self._relay_lock = asyncio.Lock()
 
     def join(self, view: GroupView | None) -> None:
@@ -97,7 +97,7 @@ class Messaging(Collector):
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Pass an entry that the replica has folded to the event feed and, if it changes a token, to the tokens."""
         self.feed.on_entry_folded(before, after, payload)
-        if isinstance(payload, TokenChanged):
+        if isinstance(payload, ApiTokenAddedOrRevoked):
             self.tokens.apply_change(after.applied, payload)
             self.feed.news.notify_all()  # open streams check their tokens
 
@@ -152,7 +152,7 @@ class Messaging(Collector):
             ):
                 await notifier.wait(seen_notifications, LEADER_POLL_SECONDS if group.view else None)
 
-    def _list_grants_to_publish(self) -> set[Grant]:
+    def _list_grants_to_publish(self) -> set[ApiTokenGrant]:
         """Return the grants whose events this member should publish, each as a topic.
 
         On a shared bus, only the leader publishes.
@@ -176,7 +176,7 @@ class Messaging(Collector):
                 )
             self._published_grants = grants
 
-    async def _confirm_publisher(self, grant: Grant) -> None:
+    async def _confirm_publisher(self, grant: ApiTokenGrant) -> None:
         """Catch up with the group, and raise Outage if this member should no longer publish the topic of ``grant``."""
         await self.group.catch_up()
         if grant not in self._list_grants_to_publish():
@@ -187,7 +187,7 @@ class Messaging(Collector):
         await self.group.confirm_leadership()
         await self._reconcile_relays()
         if not self.tokens.find_by_name(name):
-            await self.bus.delete_topic(get_topic_name(Grant(name)))
+            await self.bus.delete_topic(get_topic_name(ApiTokenGrant(name)))
         return Nothing()
 
     async def close(self) -> None:

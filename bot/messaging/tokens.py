@@ -16,7 +16,7 @@ from bot.log.history import START_INDEX, HistoryReader
 from bot.log.port import Log
 from bot.messaging.group import ReplicaGroup, append_with_retry
 from bot.record import codec
-from bot.record.clients import Grant, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.entry import Proposal
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
@@ -26,7 +26,7 @@ from bot.webhooks.request_body import BodyRefused
 
 TOKENS_LOG_KEY = "tokens"
 """The key that all log entries about tokens have."""
-OPERATOR_GRANT = Grant("(terminal)", everything=True)
+OPERATOR_GRANT = ApiTokenGrant("(terminal)", everything=True)
 """The grant of the terminal on the bot's machine. No token can have its name."""
 
 
@@ -36,8 +36,8 @@ class GrantIndex:
     def __init__(self, history: HistoryReader) -> None:
         self.changed = Notifier()
         self._history = history
-        self._grants_by_digest: dict[str, Grant] = {}
-        self._grants_by_name: dict[str, Grant] = {}
+        self._grants_by_digest: dict[str, ApiTokenGrant] = {}
+        self._grants_by_name: dict[str, ApiTokenGrant] = {}
         self._seen_digests: set[str] = set()
         self._applied_index = START_INDEX
 
@@ -48,10 +48,10 @@ class GrantIndex:
             if entry.index <= self._applied_index:
                 continue
             payload = codec.decode(entry)
-            if isinstance(payload, TokenChanged):
+            if isinstance(payload, ApiTokenAddedOrRevoked):
                 self.apply_change(entry.index, payload)
 
-    def apply_change(self, index: Index, change: TokenChanged) -> None:
+    def apply_change(self, index: Index, change: ApiTokenAddedOrRevoked) -> None:
         """Add or revoke a token as the log entry at ``index`` says, unless that entry has been applied already.
 
         A new token is ignored if its digest was seen before or its name is taken.
@@ -68,11 +68,11 @@ class GrantIndex:
         self._applied_index = index
         self.changed.notify_all()
 
-    def list_grants(self) -> list[Grant]:
+    def list_grants(self) -> list[ApiTokenGrant]:
         """Return the grants of all valid tokens, sorted by name."""
         return sorted(self._grants_by_digest.values(), key=lambda grant: grant.name)
 
-    def find_by_name(self, name: str) -> Grant | None:
+    def find_by_name(self, name: str) -> ApiTokenGrant | None:
         """Return the grant of the token called ``name``, or None."""
         return self._grants_by_name.get(name)
 
@@ -92,31 +92,33 @@ class TokenManager(GrantIndex):
         self._log = log
         self._state = state
 
-    async def add(self, grant: Grant) -> str:
+    async def add(self, grant: ApiTokenGrant) -> str:
         """Create a token with ``grant``, and return its secret. Raises UserMistake or Outage."""
         validate_token_name(grant.name)
         token = generate_token()
         if not self.find_by_name(grant.name):
-            await self._commit_change(TokenChanged(hash_token(token), grant))
+            await self._commit_change(ApiTokenAddedOrRevoked(hash_token(token), grant))
         if hash_token(token) not in self._grants_by_digest:
             raise UserMistake(f"the token {grant.name} exists: choose another name, or revoke it")
         return token
 
-    async def revoke(self, name: str) -> Grant:
+    async def revoke(self, name: str) -> ApiTokenGrant:
         """Revoke the token called ``name``, and return its grant. Raises UserMistake or Outage."""
         for digest, grant in self._grants_by_digest.items():
             if grant.name == name:
-                await self._commit_change(TokenChanged(digest, None))
+                await self._commit_change(ApiTokenAddedOrRevoked(digest, None))
                 return grant
         raise UserMistake(
             f"there is no token {quote_for_error(name)}; `ecos token list` shows them"
         )
 
-    def find_grant(self, token: str) -> Grant | None:
+    def find_grant(self, token: str) -> ApiTokenGrant | None:
         """Return the grant of the secret ``token``, or None. An instance name after a dot is ignored."""
         return self._grants_by_digest.get(hash_token(token.partition(".")[0]))
 
-    def authenticate(self, request: Request, from_terminal: Callable[[Request], bool]) -> Grant:
+    def authenticate(
+        self, request: Request, from_terminal: Callable[[Request], bool]
+    ) -> ApiTokenGrant:
         """Return the grant of whoever sent ``request``. Raises Refused.
 
         An agent names its instance as ``TOKEN.NAME``, or in a header.
@@ -143,7 +145,7 @@ class TokenManager(GrantIndex):
             )
         return replace(grant, instance=instance)
 
-    def _find_agent_run_grant(self, token: str) -> Grant | None:
+    def _find_agent_run_grant(self, token: str) -> ApiTokenGrant | None:
         """Return the grant of an agent that a runner started with ``token``, or None.
 
         The instance of such an agent is always its slot, whatever instance it names.
@@ -152,12 +154,14 @@ class TokenManager(GrantIndex):
         for profile, account in PROFILE_ACCOUNTS.of(self._state()).items():
             for booking in account.running:
                 if booking.digest == digest:
-                    return Grant(profile, agent=True, instance=booking.slot, only=booking.item)
+                    return ApiTokenGrant(
+                        profile, agent=True, instance=booking.slot, only=booking.item
+                    )
         return None
 
-    async def _commit_change(self, change: TokenChanged) -> None:
+    async def _commit_change(self, change: ApiTokenAddedOrRevoked) -> None:
         """Append ``change`` to the log, and wait until it has been applied here."""
-        index = await append_with_retry(self._log, codec.encode(change, TOKENS_LOG_KEY))
+        index = await append_with_retry(self._log, codec.encode_as_proposal(change, TOKENS_LOG_KEY))
         self.load_from_log()
         while self._applied_index < index:
             await self.changed.wait(self.changed.notification_count)
@@ -170,19 +174,23 @@ def build_token_import(folder: Path, history: HistoryReader) -> list[Proposal]:
     """
     grants = {} if history.find_entries_by_key(TOKENS_LOG_KEY) else read_token_file(folder)
     return [
-        codec.encode(TokenChanged(*digest_and_grant), TOKENS_LOG_KEY)
+        codec.encode_as_proposal(ApiTokenAddedOrRevoked(*digest_and_grant), TOKENS_LOG_KEY)
         for digest_and_grant in grants.items()
     ]
 
 
-def read_token_file(folder: Path) -> dict[str, Grant]:
+def read_token_file(folder: Path) -> dict[str, ApiTokenGrant]:
     """Return the grants, by digest, from the file in which earlier versions of ecos kept tokens.
 
     Raises Misconfigured if the file cannot be read.
     """
     path = get_token_hashes_path(folder)
     try:
-        return codec.load(dict[str, Grant], path.read_bytes()) if path.exists() else {}
+        return (
+            codec.decode_document(dict[str, ApiTokenGrant], path.read_bytes())
+            if path.exists()
+            else {}
+        )
     except (BrokenInvariant, OSError) as error:
         reason = getattr(error, "strerror", "it is not as ecos wrote it")
         raise Misconfigured(

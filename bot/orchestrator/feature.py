@@ -34,7 +34,7 @@ from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 from bot.registry import Registry, Row
 from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
-from bot.state.fold.facts import FOLDS, Fold
+from bot.state.fold.facts import FOLDS, FactFold
 from bot.state.fold.receipts import RECEIPT_HANDLERS, ReceiptHandler
 from bot.state.maintained_aspects import MAINTAINED_ASPECTS, MaintainedAspect
 from bot.state.model import FEATURE_TABLE_NAMES
@@ -64,7 +64,7 @@ class Feature:
     """The handlers that carry out the feature's commands."""
     link_guards: tuple[LinkGuard, ...] = ()
     """The guards that say which links the commands of all features may not remove."""
-    folds: tuple[Fold[Any], ...] = ()
+    folds: tuple[FactFold[Any], ...] = ()
     """The functions that apply the feature's facts to the state."""
     tables: tuple[FeatureTable[Any, Any], ...] = ()
     """The tables that the feature adds to the state."""

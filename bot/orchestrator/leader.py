@@ -10,7 +10,7 @@ from bot.orchestrator.act.action_worker import ActionWorker
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work, run_with_restarts
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
@@ -19,27 +19,27 @@ from bot.orchestrator.sync.log_upgrade import lacks_plan_entries
 from bot.orchestrator.sync.reconcile_worker import ReconcileWorker, WebhookInbox
 from bot.orchestrator.sync.survey_worker import SurveyWorker
 from bot.orchestrator.sync.sweeping import list_sweeps
-from bot.record.clients import InboxRead, TokenChanged
-from bot.record.fact import WritingAllowed
-from bot.record.group import GroupChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
+from bot.record.fact import UnpromptedWritesToggled
+from bot.record.group import ReplicaGroupChanged
 from bot.record.inbound import InstallationChanged
 from bot.record.payload import (
     Attempting,
+    ConfigFilesRead,
     Decided,
     DeliveryMissed,
     Done,
-    Erased,
     Failed,
-    FilesRead,
     MembershipChanged,
     Parked,
     Payload,
     PolicyAdopted,
     Received,
-    Reconciled,
-    Settled,
+    RepeatedWriteChecked,
     TermStarted,
+    TextsErased,
     Unparked,
+    WebhookDeliveriesReconciled,
 )
 from bot.state.imports import find_repos_with_unknown_rights, list_obsolete_installations
 
@@ -52,7 +52,7 @@ class _SurveyRequester:
     """
 
     def __init__(
-        self, context: Context, _: GatherDependencies, survey_worker: SurveyWorker
+        self, context: WorkerContext, _: GatherDependencies, survey_worker: SurveyWorker
     ) -> None:
         self._context = context
         self._survey_worker = survey_worker
@@ -79,7 +79,7 @@ class Leader:
 
     def __init__(
         self,
-        context: Context,
+        context: WorkerContext,
         dependencies: GatherDependencies,
         inbox: WebhookInbox,
         *,
@@ -169,7 +169,7 @@ class Leader:
             case Decided():
                 self._call_hooks(self._decided_hooks, payload)
                 self._action_worker.enqueue_decision(payload)
-                if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
+                if any(isinstance(fact, UnpromptedWritesToggled) for fact in payload.facts):
                     self._propose_sweeps()
                 if self._taking_over and not self._has_placeholder_installations():
                     self._taking_over = False
@@ -178,21 +178,21 @@ class Leader:
                 self._decision_worker.enqueue_cause(key)
             case Attempting() | Parked():
                 pass  # the coroutine that proposed it continues
-            case Done(_, action) | Failed(_, action) | Settled(_, action):
+            case Done(_, action) | Failed(_, action) | RepeatedWriteChecked(_, action):
                 self._action_worker.finish_action(action)
             case PolicyAdopted():
                 self._survey_worker.on_policy_adopted()
                 self._propose_sweeps()
-            case FilesRead():
+            case ConfigFilesRead():
                 self._propose_sweeps()
             case DeliveryMissed(at=missed_at):
                 self._reconcile_worker.on_delivery_missed(key, missed_at)
-            case Reconciled(lost=lost_since):
+            case WebhookDeliveriesReconciled(lost=lost_since):
                 if lost_since is not None:
                     self._survey_worker.on_repository_not_found()
-            case Erased() | TermStarted() | MembershipChanged() | GroupChanged() | None:
+            case TextsErased() | TermStarted() | MembershipChanged() | ReplicaGroupChanged() | None:
                 pass
-            case TokenChanged() | InboxRead():
+            case ApiTokenAddedOrRevoked() | InboxMarkedRead():
                 pass
             case _:
                 assert_never(payload)

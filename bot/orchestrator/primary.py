@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.sync.survey_worker import is_undecided_survey
 from bot.record.payload import Payload, Received, Unparked
@@ -39,7 +39,7 @@ class _SurveyGate:
     Causes of an unknown installation wait for a survey, up to a timeout.
     """
 
-    def __init__(self, context: Context) -> None:
+    def __init__(self, context: WorkerContext) -> None:
         self.opened: Callable[[], None] = lambda: None
         self.undecided_causes = {
             cause for cause in context.inbounds if is_undecided_survey(cause, context.state)
@@ -75,12 +75,15 @@ class _SurveyGate:
         self.opened()
 
 
-class Primary:
-    """Runs the decision worker of a PBFT primary. See ``Leader`` for the methods."""
+class PbftPrimary:
+    """The counterpart of ``Leader`` in a PBFT group, which runs only the decision worker.
+
+    ``Leader`` documents the methods.
+    """
 
     busy = False
 
-    def __init__(self, context: Context, dependencies: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, dependencies: GatherDependencies) -> None:
         self._context = context
         self._dependencies = dependencies
 

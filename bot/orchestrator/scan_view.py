@@ -15,7 +15,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 from bot.work.no_work import has_epic_label, is_bot_maintained_list, is_discussion
-from bot.work.status import Work, build_work_for_readers
+from bot.work.status import WorkModel, build_work_for_readers
 
 MIN_ITEMS_OF_PLAN = 3
 """An issue that lists at least this many items is a plan."""
@@ -58,7 +58,7 @@ def trust_unknown_writers(state: State) -> State:
     return view
 
 
-def _detect_plans(work: Work) -> Iterator[IssueId]:
+def _detect_plans(work: WorkModel) -> Iterator[IssueId]:
     """Yield the issues that look like plans.
 
     These are issues with parts, with a label such as ``epic`` or with a list of items, and issues with work
@@ -72,7 +72,7 @@ def _detect_plans(work: Work) -> Iterator[IssueId]:
         yield from (
             issue
             for issue in scanned_alone
-            if work.find_work_items(issue)
+            if work.find_child_work_items(issue)
             or work.find_stated_dependencies(issue)
             or issue in PLAN_ENTRIES.of(state)
         )
@@ -103,7 +103,7 @@ def _has_parts(item: IssueId, state: State) -> bool:
     )
 
 
-def _lists_enough_items(item: IssueId, work: Work) -> bool:
+def _lists_enough_items(item: IssueId, work: WorkModel) -> bool:
     """Return whether the description of ``item`` lists enough items to be a plan.
 
     An entry with a checkbox counts all items that it names. Other entries count only their issues.

@@ -9,10 +9,10 @@ from typing import Protocol
 import structlog
 
 from bot.log.port import Fence
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import find_last_active_time
 from bot.record.entry import CommittedEntry
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.message import Message
 from bot.record.payload import Decided, Payload
 from bot.vocabulary import Index, Instant
@@ -36,7 +36,7 @@ class LeaderRole(Protocol):
 class Shell:
     """The main loop of a replica: it folds committed entries, and runs the leader's workers while the replica leads."""
 
-    def __init__(self, context: Context, leader: LeaderRole, *, logs: bool = True) -> None:
+    def __init__(self, context: WorkerContext, leader: LeaderRole, *, logs: bool = True) -> None:
         self._logs = logs
         self._context = context
         self._leader = leader
@@ -178,6 +178,6 @@ class Shell:
 def find_operator_answer(decided: Decided) -> tuple[Message, ...] | None:
     """Return the reply to the terminal that ``decided`` contains, or ``None`` if it has none."""
     for fact in decided.facts:
-        if isinstance(fact, OperatorAnswered):
+        if isinstance(fact, TerminalCommandAnswered):
             return fact.messages
     return None

@@ -24,7 +24,7 @@ from bot.orchestrator.decide.github_lookups import MAX_TARGETS
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.orchestrator.inputs.text_limits import MIN_ITEMS_LOOKED_UP
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import describe_failure
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.sync.survey_worker import is_undecided_survey
@@ -60,7 +60,7 @@ class DecisionVerifier:
     It implements ``GatherSources``.
     """
 
-    context: Context
+    context: WorkerContext
     around: GatherDependencies
     send: SendCalls
     """Sends calls to GitHub. It needs no pacer: the proposer's calls were paced, and these are the same."""
@@ -111,8 +111,8 @@ class DecisionVerifier:
         return False
 
     def _must_wait_for_survey(self, cause: str) -> bool:
-        """Return whether ``Primary`` would still hold ``cause`` back for a survey, which may change what a
-        name means.
+        """Return whether ``PbftPrimary`` would still hold ``cause`` back for a survey, which may change what
+        a name means.
         """
         context = self.context
         state = self.context.state
@@ -143,22 +143,26 @@ class DecisionVerifier:
             except Outage:
                 raise
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
-                return codec.encode(Parked(cause, describe_failure(error, GATHERING)), cause)
+                return codec.encode_as_proposal(
+                    Parked(cause, describe_failure(error, GATHERING)), cause
+                )
             self.around.app = dependencies.app
             state = self.context.state
             try:
                 if (decided := make_decision(cause, inbound, gathered, state, decided_at)) is None:
                     return None
                 evolve.predict_written_keys(state, decided)
-                own_proposal = codec.encode(decided, cause, gathered.texts)
+                own_proposal = codec.encode_as_proposal(decided, cause, gathered.texts)
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
-                return codec.encode(Parked(cause, describe_failure(error, DECIDING)), cause)
+                return codec.encode_as_proposal(
+                    Parked(cause, describe_failure(error, DECIDING)), cause
+                )
             if len(own_proposal.payload) <= MAX_ENTRY_BYTES:
                 return own_proposal
             max_targets = estimate_fitting_targets(
                 inbound, max_targets, gathered, len(own_proposal.payload)
             )
-        return codec.encode(Parked(cause, TOO_LARGE_REASON), cause)
+        return codec.encode_as_proposal(Parked(cause, TOO_LARGE_REASON), cause)
 
     def _may_park_for_outage(self, proposal: Proposal, payload: Decided | Parked) -> bool:
         """Return whether the proposal parks its cause for an outage, and the cause has waited long enough for that.
@@ -175,7 +179,8 @@ class DecisionVerifier:
             return False
         waited = context.now - get_entry_time(context.history, waiting.received)
         is_well_formed = (
-            proposal == codec.encode(payload, payload.cause) and payload.reason.isprintable()
+            proposal == codec.encode_as_proposal(payload, payload.cause)
+            and payload.reason.isprintable()
         )
         return (
             is_well_formed

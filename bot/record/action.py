@@ -1,7 +1,7 @@
 """Defines actions: things to do on GitHub. A decision asks for them, and each is done once for its cause.
 
-A ``DesiredAction`` names a state to reach. What to write is worked out only when the action is performed. A
-newer one replaces an older one that still waits.
+A ``DesiredStateAction`` names a state to reach. What to write is worked out only when the action is
+performed. A newer one replaces an older one that still waits.
 """
 
 from collections.abc import Iterator
@@ -25,7 +25,10 @@ class Reaction(StrEnum):
 
 
 Aspect = NewType("Aspect", str)
-"""The name in the log of something that ecos keeps up to date on an item, such as a label. Each has a ``Kept`` row."""
+"""The name in the log of something that ecos keeps up to date on an item, such as a label.
+
+Each has a ``MaintainedAspect`` row.
+"""
 BLOCKED_LABEL = Aspect("blocked-label")
 
 
@@ -43,14 +46,14 @@ class Action:
         def item(self) -> IssueId: ...
 
     @property
-    def threads(self) -> tuple[IssueId, ...]:
+    def affected_threads(self) -> tuple[IssueId, ...]:
         """The items in whose threads the action is visible."""
         return (self.item,)
 
     @property
-    def repositories(self) -> tuple[RepoId, ...]:
+    def required_repositories(self) -> tuple[RepoId, ...]:
         """The repositories that the action needs."""
-        return tuple(item.repo for item in (self.item, *self.threads))
+        return tuple(item.repo for item in (self.item, *self.affected_threads))
 
 
 class Actions:
@@ -76,13 +79,13 @@ class Actions:
         return f"Actions{self._actions!r}"
 
 
-class DesiredAction(Action):
+class DesiredStateAction(Action):
     """An action that makes one property of an item on GitHub, such as a label, match ecos's state."""
 
     __slots__ = ()
 
     @property
-    def desired_key(self) -> str:
+    def updated_property_key(self) -> str:
         """The key of the property that this action updates, unique within one item."""
         raise NotImplementedError
 
@@ -129,19 +132,19 @@ class Unreact(Action):
 
 
 @kind("refresh")
-class Refresh(DesiredAction):
+class RefreshItemAspect(DesiredStateAction):
     """The action that brings one ``aspect`` of ``item``, such as its roll-up or a label, up to date."""
 
     item: IssueId
     aspect: Aspect
 
     @property
-    def desired_key(self) -> str:
+    def updated_property_key(self) -> str:
         return self.aspect
 
 
 @kind("withdraw")
-class Withdraw(Action):
+class WithdrawOwnComment(Action):
     """The action that deletes a ``comment`` that ecos wrote.
 
     The comment names something that may not be named there any more, or explains a mistake that was
@@ -155,7 +158,7 @@ class Withdraw(Action):
 
 
 @kind("clean-up")
-class CleanUp(Action):
+class CleanUpAfterTransfer(Action):
     """The action that removes ecos's old roll-up, and its section in the body, from an ``item`` that was
     transferred.
     """
@@ -193,7 +196,7 @@ ActionKind = tuple[type[Action], Aspect | None]
 
 def get_action_kind(action: Action) -> ActionKind:
     """Return the class and the aspect of ``action``. Actions of the same kind are performed in the same way."""
-    return type(action), action.aspect if isinstance(action, Refresh) else None
+    return type(action), action.aspect if isinstance(action, RefreshItemAspect) else None
 
 
 def make_action_id(cause: str, ordinal: int) -> ActionId:

@@ -13,7 +13,7 @@ from bot.vocabulary import Index, IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)
-class Grant:
+class ApiTokenGrant:
     """The permissions that an API token gives its holder."""
 
     name: str
@@ -38,18 +38,18 @@ class Grant:
 
 
 @kind("token-changed")
-class TokenChanged:
+class ApiTokenAddedOrRevoked:
     """The log entry that adds or revokes the API token whose SHA-256 is ``digest``.
 
     The token is not added if its name is taken. Without a ``grant``, it is revoked permanently.
     """
 
     digest: str
-    grant: Grant | None
+    grant: ApiTokenGrant | None
 
 
 @kind("inbox-read")
-class InboxRead:
+class InboxMarkedRead:
     """The log entry that says that ``holder`` has read its inbox up to the ``nth`` event of the entry at ``index``."""
 
     holder: str
@@ -57,7 +57,7 @@ class InboxRead:
     nth: int
 
 
-class AttemptEnding(StrEnum):
+class AgentAttemptEnding(StrEnum):
     """How an attempt of ``ecos run`` ends."""
 
     PULL_REQUEST = "pull-request"
@@ -96,16 +96,21 @@ class AttemptEnding(StrEnum):
     """The push failed, or the pull request could not be opened."""
 
 
-BASE_FAULTS = frozenset({AttemptEnding.SETUP_FAILED, AttemptEnding.BASE_FAILED})
+BASE_FAULTS = frozenset({AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.BASE_FAILED})
 """The failures that occur even without an agent, on the branch that the work builds on."""
 MACHINE_FAULTS = BASE_FAULTS | {
-    AttemptEnding.NO_PROGRAM,
-    AttemptEnding.CLONE_FAILED,
-    AttemptEnding.PUSH_FAILED,
+    AgentAttemptEnding.NO_PROGRAM,
+    AgentAttemptEnding.CLONE_FAILED,
+    AgentAttemptEnding.PUSH_FAILED,
 }
 """The failures that make one runner wait, in one repository or in all."""
 PROFILE_FAULTS = frozenset(
-    {AttemptEnding.AGENT_FAILED, AttemptEnding.SIGN_IN, AttemptEnding.QUOTA, AttemptEnding.SIGNING}
+    {
+        AgentAttemptEnding.AGENT_FAILED,
+        AgentAttemptEnding.SIGN_IN,
+        AgentAttemptEnding.QUOTA,
+        AgentAttemptEnding.SIGNING,
+    }
 )
 """The failures that pause the agent's profile."""
 NOT_STARTED_ENDINGS = MACHINE_FAULTS | PROFILE_FAULTS
@@ -113,5 +118,7 @@ NOT_STARTED_ENDINGS = MACHINE_FAULTS | PROFILE_FAULTS
 
 Only ``AGENT_FAILED`` counts against the attempts of the day.
 """
-INTERRUPTIONS = frozenset({AttemptEnding.STOPPED, AttemptEnding.ASKED, AttemptEnding.BLOCKED})
+INTERRUPTIONS = frozenset(
+    {AgentAttemptEnding.STOPPED, AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED}
+)
 """The endings in which the work was interrupted. They do not count against the issue's attempts."""

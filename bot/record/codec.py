@@ -16,16 +16,16 @@ from bot.record import upcasters
 from bot.record.action import Actions, Reply
 from bot.record.detail import Details
 from bot.record.entry import Entry, Proposal
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND, KIND_BY_CLASS
-from bot.record.observed import Observed
+from bot.record.observed import DecisionObservations
 from bot.record.payload import (
     Decided,
-    Erased,
     Payload,
     Read,
     Received,
     TermStarted,
+    TextsErased,
 )
 from bot.record.text import Text
 from bot.registry import cache_until_registries_change
@@ -33,10 +33,10 @@ from bot.vocabulary import IssueId, ReplicaId, TextId
 
 DocumentT = TypeVar("DocumentT")
 TaggedT = TypeVar("TaggedT")
-"""The type of a union's value in a document: :class:`Tagged`, or a struct that is decoded with the document."""
+"""The type of a union's value in a document: :class:`KindTaggedJson`, or a struct that is decoded with the document."""
 
 
-class Tagged(msgspec.Struct, omit_defaults=True):
+class KindTaggedJson(msgspec.Struct, omit_defaults=True):
     """A value of a union as it is stored: its kind, its JSON that is not decoded yet, and its version."""
 
     kind: str
@@ -48,17 +48,17 @@ class ReplyWire(msgspec.Struct, omit_defaults=True):
     """The stored format of a ``Reply``."""
 
     item: IssueId
-    messages: tuple[Tagged, ...]
+    messages: tuple[KindTaggedJson, ...]
     mistaken: tuple[str, ...] = ()
     folds: bool = False
     was_posted: bool = False
     counted: tuple[str, ...] = ()
 
 
-class OperatorAnsweredWire(msgspec.Struct):
-    """The stored format of an ``OperatorAnswered``."""
+class TerminalCommandAnsweredWire(msgspec.Struct):
+    """The stored format of an ``TerminalCommandAnswered``."""
 
-    messages: tuple[Tagged, ...]
+    messages: tuple[KindTaggedJson, ...]
 
 
 class ReceivedWire(msgspec.Struct, Generic[TaggedT]):
@@ -72,7 +72,7 @@ class DecidedWire(msgspec.Struct, Generic[TaggedT], gc=False):
 
     cause: str
     based_on: tuple[Read, ...]
-    observed: Observed
+    observed: DecisionObservations
     policy: str
     rules: int
     facts: tuple[TaggedT, ...]
@@ -84,7 +84,7 @@ _VERSION_PREFIX = b'{"version":'
 
 
 _TERM_STARTED_KIND = KIND_BY_CLASS[TermStarted]
-_ERASED_KIND = KIND_BY_CLASS[Erased]
+_ERASED_KIND = KIND_BY_CLASS[TextsErased]
 _DECIDED_KIND = KIND_BY_CLASS[Decided]
 CURRENT_DECISION_PREFIX = b"%s%d," % (_VERSION_PREFIX, upcasters.get_current_version(_DECIDED_KIND))
 """The first bytes of a decision of the current version.
@@ -94,7 +94,7 @@ Nearly half of all entries begin with them, so a replay compares these bytes ins
 _NO_DETAILS = Details()
 
 
-def _encode_collection(value: Any) -> tuple[Tagged, ...]:
+def _encode_details_or_actions(value: Any) -> tuple[KindTaggedJson, ...]:
     """Encode ``Details`` or ``Actions`` as tagged values. This is msgspec's hook for the types that it does
     not know.
     """
@@ -102,7 +102,7 @@ def _encode_collection(value: Any) -> tuple[Tagged, ...]:
     return _tag_all(value) if value else ()
 
 
-def _decode_collection(shape: type, value: Any) -> Details | Actions:
+def _decode_details_or_actions(shape: type, value: Any) -> Details | Actions:
     """Decode tagged values as ``Details`` or ``Actions``. This is msgspec's hook for the types that it does
     not know.
     """
@@ -112,10 +112,10 @@ def _decode_collection(shape: type, value: Any) -> Details | Actions:
     return Details(*_untag_all(_decode_tagged(_encoder.encode(value)))) if value else _NO_DETAILS
 
 
-_encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_encode_collection)
+_encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_encode_details_or_actions)
 _decode_reply = msgspec.json.Decoder(ReplyWire).decode
-_decode_answered = msgspec.json.Decoder(OperatorAnsweredWire).decode
-_decode_tagged = msgspec.json.Decoder(tuple[Tagged, ...]).decode
+_decode_answered = msgspec.json.Decoder(TerminalCommandAnsweredWire).decode
+_decode_tagged = msgspec.json.Decoder(tuple[KindTaggedJson, ...]).decode
 _decode_any = msgspec.json.Decoder().decode
 
 
@@ -124,7 +124,7 @@ def get_kind_name(record_type: type) -> str:
     return KIND_BY_CLASS[record_type]
 
 
-def encode(payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
+def encode_as_proposal(payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
     """Encode ``payload`` as a proposal for the log, under ``key`` and with the texts that it refers to."""
     return Proposal(get_kind_name(type(payload)), key, to_bytes(payload), texts)
 
@@ -155,7 +155,7 @@ def list_erased_texts(entry: Entry) -> tuple[TextId, ...]:
     if entry.kind != _ERASED_KIND:
         return ()
     payload = decode(entry)
-    assert isinstance(payload, Erased)
+    assert isinstance(payload, TextsErased)
     return payload.texts
 
 
@@ -176,36 +176,36 @@ def from_bytes(kind: str, data: bytes) -> Any:
     return _decode_versioned(kind, data, version)
 
 
-def tag_record(record: Any) -> Tagged:
+def tag_record(record: Any) -> KindTaggedJson:
     """Encode ``record`` together with its kind and version, so that it can be part of another document."""
     kind = get_kind_name(type(record))
-    return Tagged(
+    return KindTaggedJson(
         kind, msgspec.Raw(_encoder.encode(_to_wire(record))), upcasters.get_current_version(kind)
     )
 
 
-def untag_record(tagged: Tagged) -> Any:
+def untag_record(tagged: KindTaggedJson) -> Any:
     """Decode the record that :func:`tag_record` encoded, and convert it to the current version."""
     return _decode_versioned(tagged.kind, tagged.data, tagged.version)
 
 
-def tag_document(kind: str, document: Any) -> Tagged:
+def tag_document(kind: str, document: Any) -> KindTaggedJson:
     """Encode a document that has no registered kind under the label ``kind``, so that it can be part of another one."""
-    return Tagged(kind, msgspec.Raw(_encoder.encode(document)))
+    return KindTaggedJson(kind, msgspec.Raw(_encoder.encode(document)))
 
 
-def dump(document: Any) -> bytes:
-    """Encode a document of plain values, dataclasses and :class:`Tagged` values as canonical JSON."""
+def encode_document(document: Any) -> bytes:
+    """Encode a document of plain values, dataclasses and :class:`KindTaggedJson` values as canonical JSON."""
     return _encoder.encode(document)
 
 
-def load(shape: type[DocumentT], data: bytes | msgspec.Raw) -> DocumentT:
-    """Decode a document of type ``shape`` that :func:`dump` or :func:`tag_document` wrote.
+def decode_document(shape: type[DocumentT], data: bytes | msgspec.Raw) -> DocumentT:
+    """Decode a document of type ``shape`` that :func:`encode_document` or :func:`tag_document` wrote.
 
     Raises BrokenInvariant for any other bytes.
     """
     try:
-        return msgspec.json.decode(data, type=shape, dec_hook=_decode_collection)
+        return msgspec.json.decode(data, type=shape, dec_hook=_decode_details_or_actions)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise BrokenInvariant(f"these bytes are no {shape.__name__}: {error}") from error
 
@@ -229,7 +229,7 @@ def _get_decoder(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
         case "reply":
             return lambda data: _reply_from_wire(_decode_reply(data))
         case "operator-answered":
-            return lambda data: _operator_answered_from_wire(_decode_answered(data))
+            return lambda data: _terminal_answer_from_wire(_decode_answered(data))
         case "received":
             return _make_single_pass_decoder(ReceivedWire, _received_from_wire)
         case "decided":
@@ -240,7 +240,7 @@ def _get_decoder(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
 
 def make_decoder(shape: Any) -> Callable[[bytes | msgspec.Raw], Any]:
     """Return a function that decodes JSON as ``shape``, including any ``Details`` and ``Actions`` in it."""
-    return msgspec.json.Decoder(shape, dec_hook=_decode_collection).decode
+    return msgspec.json.Decoder(shape, dec_hook=_decode_details_or_actions).decode
 
 
 def _make_single_pass_decoder(
@@ -252,7 +252,7 @@ def _make_single_pass_decoder(
     an older or newer version, each value is decoded separately.
     """
     decode_in_one_pass = make_decoder(shape[build_tagged_union()])
-    decode_lazily = make_decoder(shape[Tagged])
+    decode_lazily = make_decoder(shape[KindTaggedJson])
 
     def decode_payload(data: bytes | msgspec.Raw) -> Any:
         try:
@@ -267,7 +267,7 @@ def _make_single_pass_decoder(
 def build_tagged_union() -> Any:
     """Return a union with one struct for each nested kind that is at version 1, which msgspec decodes in one pass.
 
-    Each struct is like :class:`Tagged`, but its ``data`` is decoded together with the document.
+    Each struct is like :class:`KindTaggedJson`, but its ``data`` is decoded together with the document.
     """
     record_types = {
         kind: CLASS_BY_KIND[kind]
@@ -283,7 +283,7 @@ def build_tagged_union() -> Any:
 
 
 def _define_tagged_struct(kind: str, record_type: type) -> type:
-    """Define a struct that is like :class:`Tagged` for one ``kind``, but whose ``data`` is already decoded."""
+    """Define a struct that is like :class:`KindTaggedJson` for one ``kind``, but whose ``data`` is already decoded."""
     options: dict[str, Any] = {"tag_field": "kind", "tag": kind, "forbid_unknown_fields": True}
     if record_type not in _WIRE_FORMATS:
         return msgspec.defstruct(record_type.__name__, [("data", record_type)], gc=False, **options)
@@ -324,14 +324,18 @@ def _to_wire(record: Any) -> Any:
             was_posted=record.was_posted,
             counted=record.counted,
         )
-    return OperatorAnsweredWire(_tag_all(record.messages)) if shape is OperatorAnswered else record
+    return (
+        TerminalCommandAnsweredWire(_tag_all(record.messages))
+        if shape is TerminalCommandAnswered
+        else record
+    )
 
 
-def _tag_all(records: Iterable[Any]) -> tuple[Tagged, ...]:
+def _tag_all(records: Iterable[Any]) -> tuple[KindTaggedJson, ...]:
     return tuple(map(tag_record, records))
 
 
-def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
+def _untag_all(tagged: Iterable[KindTaggedJson]) -> tuple[Any, ...]:
     return tuple(map(untag_record, tagged))
 
 
@@ -346,13 +350,13 @@ def _reply_from_wire(wire: ReplyWire) -> Reply:
     )
 
 
-def _operator_answered_from_wire(wire: OperatorAnsweredWire) -> OperatorAnswered:
-    return OperatorAnswered(_untag_all(wire.messages))
+def _terminal_answer_from_wire(wire: TerminalCommandAnsweredWire) -> TerminalCommandAnswered:
+    return TerminalCommandAnswered(_untag_all(wire.messages))
 
 
 _WIRE_FORMATS: dict[type, tuple[type, Callable[[Any], Any]]] = {
     Reply: (ReplyWire, _reply_from_wire),
-    OperatorAnswered: (OperatorAnsweredWire, _operator_answered_from_wire),
+    TerminalCommandAnswered: (TerminalCommandAnsweredWire, _terminal_answer_from_wire),
 }
 """For each nested class that is stored in another format: that format, and the function that converts it back."""
 

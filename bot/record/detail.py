@@ -9,15 +9,15 @@ from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)
-class Detail:
-    """The base class of data that one feature observed for a decision, which is stored in ``Observed``.
+class FeatureDetail:
+    """The base class of data that one feature observed for a decision, which is stored in ``DecisionObservations``.
 
     Each subclass gets its name in the log from the ``kind`` decorator.
     """
 
 
 @dataclass(frozen=True, slots=True)
-class WriteDetail(Detail):
+class WriteOutcomeDetail(FeatureDetail):
     """The base class of details that say how a feature's write ended, which are stored in its ``Done`` entry.
 
     Each subclass has a ``LogDescription`` for ``ecos why``.
@@ -25,7 +25,7 @@ class WriteDetail(Detail):
 
 
 @kind("check-kept")
-class CheckKept(WriteDetail):
+class CheckKept(WriteOutcomeDetail):
     """The detail that records which check run or commit status ecos wrote on ``commit``."""
 
     run: int
@@ -39,7 +39,7 @@ class CheckKept(WriteDetail):
     """The repositories that are hidden from the readers and were already removed from the ``older`` check runs."""
 
 
-DetailT = TypeVar("DetailT", bound=Detail)
+DetailT = TypeVar("DetailT", bound=FeatureDetail)
 
 
 class Details:
@@ -47,7 +47,7 @@ class Details:
 
     __slots__ = ("_details",)
 
-    def __init__(self, *details: Detail) -> None:
+    def __init__(self, *details: FeatureDetail) -> None:
         self._details = details
 
     def get(self, detail_type: type[DetailT]) -> DetailT | None:
@@ -58,7 +58,7 @@ class Details:
         """Return all details of the class ``detail_type``, in order."""
         return tuple(detail for detail in self._details if isinstance(detail, detail_type))
 
-    def without(self, detail_type: type[Detail]) -> "Details":
+    def without(self, detail_type: type[FeatureDetail]) -> "Details":
         """Return a copy without the details of the class ``detail_type``."""
         return Details(*(detail for detail in self._details if not isinstance(detail, detail_type)))
 
@@ -71,7 +71,7 @@ class Details:
             *(detail for detail in self._details if type(detail) not in newer_types), *newer
         )
 
-    def __iter__(self) -> Iterator[Detail]:
+    def __iter__(self) -> Iterator[FeatureDetail]:
         return iter(self._details)
 
     def __bool__(self) -> bool:

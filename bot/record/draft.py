@@ -42,7 +42,7 @@ SECTION_PURPOSES = (
 """The purposes whose approved draft becomes a section."""
 
 
-class DraftEngine(StrEnum):
+class DraftAuthorKind(StrEnum):
     """Who or what wrote a draft."""
 
     TEMPLATE = "template"
@@ -130,7 +130,7 @@ class ModelUsage:
         )
 
 
-class SyncOutcome(StrEnum):
+class BibliographyCheckOutcome(StrEnum):
     """The outcome of checking an issue's papers for its bibliography."""
 
     PROPOSED = "proposed"
@@ -145,12 +145,12 @@ class SyncOutcome(StrEnum):
 
 
 @kind("papers-checked")
-class PapersChecked(FeatureInbound):
+class BibliographyPapersChecked(FeatureInbound):
     """The event that reports the result of ``ecos research``: the papers of ``item`` were checked."""
 
     draft: DraftId
     item: IssueId
-    outcome: SyncOutcome
+    outcome: BibliographyCheckOutcome
     body: TextId | None = None
     """The text of the bibliography, whether or not it was proposed."""
     stamp: str = ""

@@ -40,7 +40,7 @@ class InstallationRemoved(Fact):
 
 
 @dataclass(frozen=True, slots=True)
-class WritingAllowed(Fact):
+class UnpromptedWritesToggled(Fact):
     """The base class of the facts that allow or forbid unprompted writes in ``installation``.
 
     Such a fact triggers a sweep of the installation.
@@ -70,7 +70,7 @@ class RepositoryRemoved(Fact):
 
 
 @kind("reach-changed")
-class ReachChanged(Fact):
+class RepositoryAccessChanged(Fact):
     """The fact that the user's token has lost access to ``repo`` or, if ``reached`` is true, has regained it."""
 
     repo: RepoId
@@ -78,7 +78,7 @@ class ReachChanged(Fact):
 
 
 @kind("imported")
-class Imported(Fact):
+class RepositoryImportCompleted(Fact):
     """The fact that the import of ``repo``, which the log entry ``since`` began, is complete."""
 
     repo: RepoId
@@ -95,7 +95,7 @@ class ItemObserved(Fact):
 
 
 @kind("idle-observed")
-class IdleObserved(Fact):
+class BotOnlyActivityObserved(Fact):
     """The fact that only bots updated ``item`` after ``since`` and up to ``until``. Both are GitHub's times."""
 
     item: IssueId
@@ -104,7 +104,7 @@ class IdleObserved(Fact):
 
 
 @kind("head-observed")
-class HeadObserved(Fact):
+class PullHeadObserved(Fact):
     """The fact that ``commit`` was the head of the pull request ``item`` at the time ``at``."""
 
     item: IssueId
@@ -113,7 +113,7 @@ class HeadObserved(Fact):
 
 
 @kind("body-seen")
-class BodySeen(Fact):
+class ItemBodyTextSeen(Fact):
     """The fact that the body of ``item`` contained people's ``text`` at GitHub's time ``at``.
 
     It is recorded only for bodies that ecos writes to.
@@ -147,7 +147,7 @@ class ItemRemoved(Fact):
 
 
 @kind("evidence-stated")
-class EvidenceStated(Fact):
+class LinkEvidenceStated(Fact):
     """The fact that lists all links that the text at ``origin`` proves.
 
     They replace the links that it proved before. ``evidence`` is empty if it proves none.
@@ -212,7 +212,7 @@ class PlanEntry:
 
 
 @dataclass(frozen=True, slots=True)
-class PlanStep:
+class PlanOrderingSide:
     """One side of a ``PlanOrdering``: the work that comes earlier, or later."""
 
     entries: tuple[int, ...]
@@ -225,14 +225,14 @@ class PlanStep:
 class PlanOrdering:
     """A statement in a plan, from offset ``start`` to ``end``, that the step ``earlier`` comes before ``later``."""
 
-    earlier: PlanStep
-    later: PlanStep
+    earlier: PlanOrderingSide
+    later: PlanOrderingSide
     start: int
     end: int
 
 
 @kind("entries-read")
-class EntriesRead(Fact):
+class PlanEntriesParsed(Fact):
     """The fact that holds the plan entries that were parsed from ``text``, the description of ``item``.
 
     It replaces the entries that were known. Its fields are those of ``PlanEntries``.
@@ -261,7 +261,7 @@ class CommandsHandled(Fact):
 
 
 @kind("operator-answered")
-class OperatorAnswered(Fact):
+class TerminalCommandAnswered(Fact):
     """The fact that holds the answer to a command that was typed on the terminal, which is waiting for it."""
 
     messages: tuple[Message, ...]
@@ -278,14 +278,14 @@ class ReplyWithheld(Fact):
 
 
 @dataclass(frozen=True, slots=True)
-class SilenceChanged(Fact):
+class ThreadMuteChanged(Fact):
     """The base class of the facts that change until when the thread of ``item`` is muted."""
 
     item: IssueId
 
 
 @kind("command-ran")
-class CommandRan(Fact):
+class CommandSetOrUndidSomething(Fact):
     """The fact that a command, written at the time ``at``, set something on ``item`` or took it back."""
 
     item: IssueId

@@ -8,7 +8,7 @@ from bot.vocabulary import ReplicaId
 
 
 @dataclass(frozen=True, slots=True)
-class Seat:
+class GroupMemberSeat:
     """The place of one member in a group of replicas: its name, address and certificate."""
 
     name: str
@@ -20,7 +20,7 @@ class Seat:
 
 
 @dataclass(frozen=True, slots=True)
-class ReleaseVersion:
+class SupportedLogVersions:
     """The versions of the fold, the rules and the log's types that a release of ecos supports."""
 
     fold: int
@@ -28,7 +28,7 @@ class ReleaseVersion:
     kinds: tuple[tuple[str, int], ...]
     """The newest version of each kind in the log, sorted."""
 
-    def can_read(self, other: "ReleaseVersion | None") -> bool:
+    def can_read(self, other: "SupportedLogVersions | None") -> bool:
         """Return whether this release can read everything that the release ``other`` writes."""
         if other is None or other == self:
             return True
@@ -41,14 +41,14 @@ class ReleaseVersion:
 
 
 @kind("group-changed")
-class GroupChanged:
+class ReplicaGroupChanged:
     """The log entry that changes the members of a group of replicas, or the version that they agree on."""
 
     group: str
-    added: tuple[Seat, ...] = ()
+    added: tuple[GroupMemberSeat, ...] = ()
     joined: tuple[tuple[str, ReplicaId], ...] = ()
     """Serial numbers of certificates, each with the replica that now holds it."""
     removed: tuple[str, ...] = ()
     """The serial numbers of the certificates of the removed members."""
-    agreed: ReleaseVersion | None = None
+    agreed: SupportedLogVersions | None = None
     """The version that members may write from this entry on."""

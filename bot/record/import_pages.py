@@ -23,7 +23,7 @@ class ListedItem:
 
 @dataclass(frozen=True, slots=True)
 class ListedText:
-    """A body or a comment that an import listed, to be read for links. The fields are those of ``TextDue``."""
+    """A body or a comment that an import listed, to be read for links. The fields are those of ``TextRereadDue``."""
 
     origin: Origin
     text: TextId
@@ -68,7 +68,7 @@ class RelationSummary:
 
 
 @dataclass(frozen=True, slots=True)
-class ImportStep:
+class ImportProgressAfterPage:
     """The progress of an import after it has read one page of a list.
 
     A page of items leaves work for later, in ``bodies`` and ``relatives``.
@@ -98,7 +98,7 @@ class PageListed:
     items: tuple[ListedItem, ...] = ()
     texts: tuple[ListedText, ...] = ()
     relations: tuple[ListedRelation, ...] = ()
-    step: ImportStep | None = None
+    step: ImportProgressAfterPage | None = None
     pulls: tuple[ListedPull, ...] = ()
     """Pull requests, which are decided together in a page without other parts."""
 
@@ -109,7 +109,7 @@ class ImportAdvanced(Fact):
 
     repo: RepoId
     since: Index
-    step: ImportStep
+    step: ImportProgressAfterPage
 
 
 @kind("import-begun")

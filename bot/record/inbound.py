@@ -32,7 +32,7 @@ from bot.vocabulary import (
 
 
 @kind("work-failed")
-class WorkFailed:
+class BackgroundWorkFailed:
     """The event that reports a bug in background work, such as rendering a comment.
 
     It is parked at once, so that a person sees it. A retry checks again what ecos keeps up to date at
@@ -215,7 +215,7 @@ class InstallationChanged:
 
 
 @kind("check-asked")
-class CheckAsked:
+class CheckRerunOrActionRequested:
     """The event that somebody asked to re-run ecos's checks on ``commit``, or pressed a ``button`` of one of them."""
 
     source: Source
@@ -238,7 +238,7 @@ class MergeGroupChanged:
 
 
 @kind("pushed")
-class Pushed:
+class CommitsPushed:
     """The event that commits were pushed which matter to ecos.
 
     If both ``files`` and ``numbers`` are empty, a plan file on the default branch has changed.
@@ -252,7 +252,7 @@ class Pushed:
 
 
 @kind("workflow-ran")
-class WorkflowRan:
+class CiRunEnded:
     """The event that a workflow run, a check run or a commit status ended."""
 
     source: Source
@@ -264,7 +264,7 @@ class WorkflowRan:
 
 
 @kind("operator-spoke")
-class OperatorSpoke:
+class TerminalCommandSubmitted:
     """The event that a command was typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
 
     operator: str
@@ -272,7 +272,7 @@ class OperatorSpoke:
 
 
 @kind("sweep-due")
-class SweepDue:
+class ItemRefreshSweepDue:
     """The event that asks ecos to check again what it keeps up to date at ``items``, as after a change of the
     policy.
     """
@@ -289,7 +289,7 @@ class ImportEnded:
 
 
 @kind("text-due")
-class TextDue:
+class TextRereadDue:
     """The event that asks ecos to read ``text`` again, without a reply, since it may name an item that was
     unknown before.
 
@@ -317,10 +317,10 @@ Webhook = (
     | RelationChanged
     | RepositoryChanged
     | InstallationChanged
-    | CheckAsked
+    | CheckRerunOrActionRequested
     | MergeGroupChanged
-    | Pushed
-    | WorkflowRan
+    | CommitsPushed
+    | CiRunEnded
 )
 """The inbounds that GitHub sends; ecos makes all others itself."""
 
@@ -337,7 +337,7 @@ class FeatureInbound:
 
 
 @kind("look-due")
-class LookDue(FeatureInbound):
+class ItemPollDue(FeatureInbound):
     """The event that polls GitHub for what no webhook reports: the state of an upstream item, or a pull
     request's branches.
     """
@@ -346,7 +346,7 @@ class LookDue(FeatureInbound):
 
 
 @kind("command-submitted")
-class CommandSubmitted(FeatureInbound):
+class DashboardCommandSubmitted(FeatureInbound):
     """The event that somebody pressed a button of the dashboard.
 
     It counts as if ``by`` had written the command ``words`` in the thread of ``item``.
@@ -363,7 +363,7 @@ class CommandSubmitted(FeatureInbound):
     """What the person typed after the command. It is a text, so that it can be erased."""
 
 
-class CrewInbound(FeatureInbound):
+class CrewOutputInbound(FeatureInbound):
     """The base class of events that hold what a crew wrote about people's texts. Its words are erased with
     those texts.
     """
@@ -371,11 +371,18 @@ class CrewInbound(FeatureInbound):
     __slots__ = ()
 
     @property
-    def described_items(self) -> tuple[IssueId, ...] | None:
+    def items_whose_texts_crew_gets(self) -> tuple[IssueId, ...] | None:
         """The items whose texts the crew is given from this event on; ``None`` if they are the same as before."""
         return None
 
 
-ImportInbound = PageListed | ImportEnded | TextDue
+ImportInbound = PageListed | ImportEnded | TextRereadDue
 """The inbounds that an import makes."""
-Inbound = Webhook | ImportInbound | OperatorSpoke | SweepDue | WorkFailed | FeatureInbound
+Inbound = (
+    Webhook
+    | ImportInbound
+    | TerminalCommandSubmitted
+    | ItemRefreshSweepDue
+    | BackgroundWorkFailed
+    | FeatureInbound
+)

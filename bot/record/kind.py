@@ -43,4 +43,4 @@ def kind(name: str) -> Callable[[type[RecordT]], type[RecordT]]:
 
 @dataclass(frozen=True, slots=True)
 class Fact:
-    """The base class of things that a decision found out. The ``Fold`` for its class applies a fact to the state."""
+    """The base class of what a decision found out. The ``FactFold`` for its class applies a fact to the state."""

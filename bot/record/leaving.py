@@ -1,9 +1,9 @@
 """Defines what `ecos leave` writes to the log. Each feature cleans up its part of a thread when it sees
-``ThreadLeft``.
+``LeaveThreadRequested``.
 """
 
 from bot.record.action import Action, ActionId, Reaction
-from bot.record.detail import WriteDetail
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId
@@ -15,7 +15,7 @@ has none.
 
 
 @kind("thread-left")
-class ThreadLeft(FeatureInbound):
+class LeaveThreadRequested(FeatureInbound):
     """The event that the operator makes ecos leave the thread of ``item``.
 
     ``replies`` and ``reactions`` are collected from the log, since the state does not have them.
@@ -35,7 +35,7 @@ class DeleteReplies(Action):
 
 
 @kind("replies-kept")
-class RepliesKept(WriteDetail):
+class EditedRepliesKept(WriteOutcomeDetail):
     """The detail that lists the ``replies`` that were not deleted, because a person has edited them."""
 
     replies: tuple[ActionId, ...]

@@ -29,7 +29,7 @@ class Origin:
 
 
 @dataclass(frozen=True, slots=True)
-class Guess:
+class GuessedRelation:
     """The relation that a plain mention of an item may be meant to express."""
 
     relation: Relation
@@ -54,7 +54,7 @@ class Evidence:
 
     link: Link
     words: Span
-    guess: Guess | None = None
+    guess: GuessedRelation | None = None
     either: int = 0
     """The number of a group of alternative dependencies in one text, of which one is enough; 0 for all others."""
     keyword: bool | None = None
@@ -84,7 +84,7 @@ class Provenance:
     right: Permission
 
 
-class Clue(StrEnum):
+class InferredLinkClue(StrEnum):
     """What shows that a pull request implements an issue, although nobody stated it."""
 
     TITLE = "title"
@@ -93,12 +93,12 @@ class Clue(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Inference:
+class InferredLink:
     """An inferred link, with the words of the title or description that name its target."""
 
     link: Link
     words: Span
-    clue: Clue
+    clue: InferredLinkClue
 
 
 @kind("links-inferred")
@@ -109,11 +109,11 @@ class LinksInferred(Fact):
     provenance: Provenance
     """The author of the pull request."""
     at: Instant
-    inferences: tuple[Inference, ...]
+    inferences: tuple[InferredLink, ...]
 
 
 @kind("link-declared")
-class LinkDeclared(Fact):
+class LinkAddedByCommand(Fact):
     """The fact that a person linked two items by command. The link lasts until somebody unlinks them."""
 
     link: Link
@@ -123,7 +123,7 @@ class LinkDeclared(Fact):
 
 
 @kind("link-declined")
-class LinkDeclined(Fact):
+class LinkDeclinedByCommand(Fact):
     """The fact that a person unlinked two items. The texts that state the link do not count until they change."""
 
     link: Link
@@ -133,7 +133,7 @@ class LinkDeclined(Fact):
 
 
 @kind("link-vouched")
-class LinkVouched(Fact):
+class LinkMentionConfirmed(Fact):
     """The fact that somebody with triage rights confirmed a mention in ``texts``. An edit of these needs a
     new confirmation.
     """
@@ -144,7 +144,7 @@ class LinkVouched(Fact):
 
 
 @kind("link-restored")
-class LinkRestored(Fact):
+class RetainedLinkDataRestored(Fact):
     """The fact that both ends of ``link`` are known again, so that the texts that had been overruled are
     overruled again.
     """

@@ -5,7 +5,7 @@ from typing import ClassVar
 
 from bot.frozen import dataclass
 from bot.record.kind import kind
-from bot.record.observed import Hindrance, Lacks
+from bot.record.observed import LateCommandSkipReason, MissingAppPermissions
 from bot.record.text import Span
 from bot.vocabulary import IssueId
 
@@ -57,7 +57,7 @@ class Message:
     """Whether the message says why a command did nothing."""
 
     @property
-    def question_key(self) -> str:
+    def answered_question_key(self) -> str:
         """The key of the question that this message answers. A newer answer with the same key makes this one
         outdated.
         """
@@ -78,7 +78,7 @@ class StatusShown(Message):
     item: IssueId
 
     @property
-    def question_key(self) -> str:
+    def answered_question_key(self) -> str:
         return f"status {self.item.repo}/{self.item.number}"
 
 
@@ -90,27 +90,27 @@ class GraphShown(Message):
 
 
 @kind("why-shown")
-class WhyShown(Message):
+class LinkOriginsShown(Message):
     """The message that explains where each link of ``item`` comes from."""
 
     item: IssueId
 
     @property
-    def question_key(self) -> str:
+    def answered_question_key(self) -> str:
         return f"why {self.item.repo}/{self.item.number}"
 
 
 @kind("doctor-shown")
-class DoctorShown(Message):
+class SetupReportShown(Message):
     """The message that shows how ecos is set up in the repository of ``item``, and in its thread."""
 
     item: IssueId
-    lacks: Lacks | None = None
+    lacks: MissingAppPermissions | None = None
     """The permissions and events that the installation does not grant; ``None`` if they are unknown."""
 
 
 @kind("limit-reached")
-class LimitReached(Message):
+class HourlyReplyLimitReached(Message):
     """The notice that the thread has reached its hourly limit of replies. It is posted once an hour."""
 
 
@@ -129,12 +129,12 @@ class MistakeNoted(Message):
 
 
 @kind("not-run")
-class NotRun(Message):
+class LateCommandSkipped(Message):
     """The message that says why a ``command`` that ecos read late did not run."""
 
     failed: ClassVar[bool] = True
 
-    why: Hindrance
+    why: LateCommandSkipReason
     command: str = ""
     item: IssueId | None = None
     """The item that changed after the command was written."""

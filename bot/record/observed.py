@@ -5,7 +5,7 @@ without GitHub.
 from enum import StrEnum
 
 from bot.frozen import dataclass, field
-from bot.record.detail import Detail, Details
+from bot.record.detail import Details, FeatureDetail
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import kind
 from bot.record.link import Origin
@@ -40,7 +40,7 @@ class PermissionSeen:
 
 
 @dataclass(frozen=True, slots=True)
-class ItemSeen:
+class ItemLookupResult:
     """The result of looking up the reference ``ref`` for a decision.
 
     ``item`` and ``repository`` are ``None`` if GitHub shows ecos no such item.
@@ -54,7 +54,7 @@ class ItemSeen:
 
 
 @dataclass(frozen=True, slots=True)
-class AppSeen:
+class AppIdentitySeen:
     """The identity of ecos's GitHub App: its name in mentions, the account that it writes as, and the host of
     GitHub's pages.
     """
@@ -64,7 +64,7 @@ class AppSeen:
     host: str
 
     @property
-    def is_scanning(self) -> bool:
+    def is_accountless_scan(self) -> bool:
         """Whether ecos runs as ``ecos scan``, without an account."""
         return self.user == SCANNER_USER_ID
 
@@ -75,7 +75,7 @@ class AppSeen:
 
 
 @kind("relation-seen")
-class RelationSeen(Detail):
+class RelationPresenceSeen(FeatureDetail):
     """The detail that records whether GitHub shows a relation.
 
     Ecos asks for it after contradictory webhooks about the relation within one second.
@@ -85,7 +85,7 @@ class RelationSeen(Detail):
 
 
 @kind("head-seen")
-class HeadSeen(Detail):
+class PullHeadSeen(FeatureDetail):
     """The detail that records the newest commit of a pull request.
 
     Ecos asks for it after webhooks of the same second that name different commits.
@@ -95,7 +95,7 @@ class HeadSeen(Detail):
 
 
 @kind("visibility-seen")
-class VisibilitySeen(Detail):
+class VisibilitySeen(FeatureDetail):
     """The detail that records the current visibility of a webhook's repository.
 
     Ecos asks for it if the webhook and the state disagree.
@@ -105,7 +105,7 @@ class VisibilitySeen(Detail):
 
 
 @kind("lacks")
-class Lacks(Detail):
+class MissingAppPermissions(FeatureDetail):
     """The permissions, such as ``issues: write``, and the events that the App needs and an installation does not grant.
 
     They are read when somebody asks how ecos is set up.
@@ -116,13 +116,13 @@ class Lacks(Detail):
 
 
 @dataclass(frozen=True, slots=True)
-class Observed:
+class DecisionObservations:
     """Everything that one decision learned from outside the log, such as the time, permissions and fetched items."""
 
     at: Instant
-    app: AppSeen
+    app: AppIdentitySeen
     permissions: tuple[PermissionSeen, ...] = ()
-    items: tuple[ItemSeen, ...] = ()
+    items: tuple[ItemLookupResult, ...] = ()
     overtaken: CommentId | None = None
     """A comment whose stored text wins over a webhook of the same second with another text."""
     details: Details = field(default_factory=Details)
@@ -135,7 +135,7 @@ MAX_COMMAND_AGE = Duration(14 * DAY)
 """The age from which a command does not run at all."""
 
 
-class Hindrance(StrEnum):
+class LateCommandSkipReason(StrEnum):
     """The reason why a command that ecos read late does not run."""
 
     TOO_OLD = "too-old"
@@ -149,7 +149,7 @@ class Hindrance(StrEnum):
     STOOD_BACK = "stood-back"
 
 
-class EarlierAnswer(StrEnum):
+class EarlierCommandOutcome(StrEnum):
     """Whether and how a command was answered before, according to its reactions on GitHub or else its reply."""
 
     NONE = "none"
@@ -162,11 +162,11 @@ class Change:
     """Something that happened to ``item`` after a command was written, and that may keep the command from running."""
 
     item: IssueId
-    what: Hindrance
+    what: LateCommandSkipReason
 
 
 @kind("read-late")
-class ReadLate(Detail):
+class CommandsReadLate(FeatureDetail):
     """The detail that records that the commands at ``origin`` were read late, and what has happened since
     they were written.
     """
@@ -174,7 +174,7 @@ class ReadLate(Detail):
     origin: Origin
     age: Duration
     """The age of the commands, rounded down to whole hours."""
-    earlier: EarlierAnswer = EarlierAnswer.NONE
+    earlier: EarlierCommandOutcome = EarlierCommandOutcome.NONE
     """The answer given by an ecos whose log is lost, as before a backup was restored."""
     changes: tuple[Change, ...] = ()
     """The changes that GitHub shows since the commands were written."""

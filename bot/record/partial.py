@@ -9,7 +9,7 @@ from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.codec import TaggedT
 from bot.record.link import Origin
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Read
 from bot.registry import cache_until_registries_change
 from bot.vocabulary import CommentId, Instant, IssueId, RepoId
@@ -26,42 +26,42 @@ class CommentPlace:
     origin: Origin
 
 
-class _Repository(msgspec.Struct, gc=False):
+class _RepositoryIdOnly(msgspec.Struct, gc=False):
     id: RepoId
 
 
-class _Source(msgspec.Struct, gc=False):
-    repository: _Repository | None
+class _SourceRepositoryOnly(msgspec.Struct, gc=False):
+    repository: _RepositoryIdOnly | None
 
 
-class _Item(msgspec.Struct, gc=False):
+class _ItemIdOnly(msgspec.Struct, gc=False):
     id: IssueId
 
 
-class _Comment(msgspec.Struct, gc=False):
+class _CommentIdOnly(msgspec.Struct, gc=False):
     id: CommentId
 
 
-class _CommentWritten(msgspec.Struct, gc=False):
-    source: _Source
-    item: _Item
-    comment: _Comment
+class _CommentWrittenIdsOnly(msgspec.Struct, gc=False):
+    source: _SourceRepositoryOnly
+    item: _ItemIdOnly
+    comment: _CommentIdOnly
 
 
-class _Inbound(msgspec.Struct, gc=False, forbid_unknown_fields=True):
+class _PartialCommentEnvelope(msgspec.Struct, gc=False, forbid_unknown_fields=True):
     """The envelope of a received comment. It rejects a ``version`` field, since such an entry may have
     another format.
     """
 
     kind: str
-    data: _CommentWritten
+    data: _CommentWrittenIdsOnly
 
 
-class _Received(msgspec.Struct, gc=False):
-    inbound: _Inbound
+class _PartialReceivedComment(msgspec.Struct, gc=False):
+    inbound: _PartialCommentEnvelope
 
 
-_decode_received = msgspec.json.Decoder(_Received).decode
+_decode_received = msgspec.json.Decoder(_PartialReceivedComment).decode
 
 
 def decode_comment_place(payload: bytes) -> CommentPlace | None:
@@ -81,9 +81,9 @@ def decode_comment_place(payload: bytes) -> CommentPlace | None:
     return CommentPlace(repo, Origin(inbound.item.id, inbound.comment.id))
 
 
-class _Observed(msgspec.Struct, gc=False):
+class _PartialDecisionObservations(msgspec.Struct, gc=False):
     at: Instant
-    app: AppSeen
+    app: AppIdentitySeen
     details: tuple[()] = ()
     """Only an empty list is accepted. A decision with details is left to the codec, which refuses those of a
     newer ecos.
@@ -91,17 +91,17 @@ class _Observed(msgspec.Struct, gc=False):
 
 
 @final
-class DecisionEffect(msgspec.Struct, Generic[TaggedT], gc=False):
+class PartialDecision(msgspec.Struct, Generic[TaggedT], gc=False):
     """The fields of ``Decided`` that the fold reads."""
 
     cause: str
     based_on: tuple[Read, ...]
-    observed: _Observed
+    observed: _PartialDecisionObservations
     facts: tuple[TaggedT, ...]
     actions: tuple[TaggedT, ...]
 
 
-def decode_decision_effect(payload: bytes) -> DecisionEffect[Any] | None:
+def decode_partial_decision(payload: bytes) -> PartialDecision[Any] | None:
     """Decode only the fields of a decision that the fold reads.
 
     Return ``None`` if the decision has details, has another version or is damaged. The caller must then
@@ -110,7 +110,7 @@ def decode_decision_effect(payload: bytes) -> DecisionEffect[Any] | None:
     if not payload.startswith(codec.CURRENT_DECISION_PREFIX):
         return None
     try:
-        effect = _get_effect_decoder()(payload)
+        effect = _get_partial_decision_decoder()(payload)
     except (msgspec.MsgspecError, ValueError):
         return None
     if effect.facts:
@@ -121,6 +121,6 @@ def decode_decision_effect(payload: bytes) -> DecisionEffect[Any] | None:
 
 
 @cache_until_registries_change
-def _get_effect_decoder() -> Callable[[bytes], DecisionEffect[Any]]:
-    shape: Any = DecisionEffect
+def _get_partial_decision_decoder() -> Callable[[bytes], PartialDecision[Any]]:
+    shape: Any = PartialDecision
     return codec.make_decoder(shape[codec.build_tagged_union()])

@@ -1,21 +1,21 @@
 """Defines the kinds of entries in the log, in the order in which one delivery causes them.
 
-``Received`` → ``Decided`` → (``Attempting`` → ``Done`` | ``Failed``)* → ``Settled``? A cause that cannot be
-decided gets ``Parked`` instead.
+``Received`` → ``Decided`` → (``Attempting`` → ``Done`` | ``Failed``)* → ``RepeatedWriteChecked``? A cause
+that cannot be decided gets ``Parked`` instead.
 """
 
 from enum import StrEnum
 
 from bot.frozen import dataclass, field
 from bot.record.action import Action, ActionId
-from bot.record.clients import InboxRead, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
 from bot.record.detail import Details
 from bot.record.fact import Fact
-from bot.record.group import GroupChanged
+from bot.record.group import ReplicaGroupChanged
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.record.observed import Observed
-from bot.record.policy import ConfigFile, FilePlace, Policy
+from bot.record.observed import DecisionObservations
+from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place
 from bot.vocabulary import (
     AttemptId,
@@ -57,10 +57,10 @@ class PolicyAdopted:
 
 
 @kind("files-read")
-class FilesRead:
+class ConfigFilesRead:
     """The log entry with the repositories' configuration files that are new or changed. A deleted file is ``None``."""
 
-    files: tuple[tuple[FilePlace, ConfigFile | None], ...]
+    files: tuple[tuple[ConfigFileLocation, ConfigFile | None], ...]
 
 
 @kind("received")
@@ -96,7 +96,7 @@ class DeliveryMissed:
 
 
 @kind("reconciled")
-class Reconciled:
+class WebhookDeliveriesReconciled:
     """The log entry that says that every webhook that GitHub sent before ``upto`` was received, or is noted
     as missed.
     """
@@ -127,7 +127,7 @@ class Decided:
 
     cause: str
     based_on: tuple[Read, ...]
-    observed: Observed
+    observed: DecisionObservations
     policy: str
     rules: int
     facts: tuple[Fact, ...]
@@ -158,7 +158,7 @@ class Attempting:
 
 
 @dataclass(frozen=True, slots=True)
-class Refused:
+class PermanentWriteRefusal:
     """The record that GitHub permanently refused a write. The write is retried only when ``grounds`` changes."""
 
     status: int
@@ -176,7 +176,10 @@ class Done:
     status: int
     comment: CommentId | None = None
     text: str | None = None
-    """The hash of what was written."""
+    """The hash of what was written or, for a label that ecos added, the label's name.
+
+    It is ``None`` if the action left no such content, as when it removed a label.
+    """
     as_of: Index | None = None
     """The log index of the state from which the text was rendered."""
     already: bool = False
@@ -188,14 +191,14 @@ class Done:
     """
     at: Instant | None = None
     """The time by the leader's clock, as in ``Attempting``."""
-    refused: Refused | None = None
+    refused: PermanentWriteRefusal | None = None
     """Set if GitHub refused the write, and nothing else is to be done about it."""
     details: Details = field(default_factory=Details)
     """What the feature that made the write adds."""
 
 
 @kind("settled")
-class Settled:
+class RepeatedWriteChecked:
     """The log entry that records the final check of a repeated write."""
 
     cause: str
@@ -224,7 +227,7 @@ class Failed:
     """Whether the write may be on GitHub anyway, so that ecos must look for it before repeating it."""
     at: Instant | None = None
     """The time by the leader's clock, as in ``Attempting``."""
-    refused: Refused | None = None
+    refused: PermanentWriteRefusal | None = None
     """GitHub's refusal, if that is why the action was given up."""
 
 
@@ -239,7 +242,7 @@ class Parked:
     reason: str
 
 
-class ParkedChoice(StrEnum):
+class UnparkChoice(StrEnum):
     RETRY = "retry"
     DROP = "drop"
 
@@ -249,12 +252,12 @@ class Unparked:
     """The log entry that says that a person retried or dropped a parked cause."""
 
     cause: str
-    verdict: ParkedChoice
+    verdict: UnparkChoice
     by: str
 
 
 @kind("erased")
-class Erased:
+class TextsErased:
     """The log entry that erases ``texts`` and their salts on every replica.
 
     The hash chain stays valid, since it never covered them.
@@ -271,20 +274,20 @@ class Erased:
 Payload = (
     TermStarted
     | MembershipChanged
-    | GroupChanged
-    | TokenChanged
-    | InboxRead
+    | ReplicaGroupChanged
+    | ApiTokenAddedOrRevoked
+    | InboxMarkedRead
     | PolicyAdopted
-    | FilesRead
+    | ConfigFilesRead
     | Received
     | DeliveryMissed
-    | Reconciled
+    | WebhookDeliveriesReconciled
     | Decided
     | Attempting
     | Done
-    | Settled
+    | RepeatedWriteChecked
     | Failed
     | Parked
     | Unparked
-    | Erased
+    | TextsErased
 )

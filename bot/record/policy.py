@@ -20,7 +20,7 @@ class Alias:
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class RelationWords:
+class CustomRelationPhrase:
     """A phrase for a relation, which the policy adds to the built-in table."""
 
     words: str
@@ -66,7 +66,7 @@ MAX_CAPACITY = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Profile:
+class WorkerSkillProfile:
     """The skills and the capacity of a person or an agent on the roster.
 
     It is separate from :class:`Agent`, since any change of an ``Agent`` needs a new consent.
@@ -145,7 +145,7 @@ def is_selected(selection: RepositorySelection | None, repository: RepositoryCan
     return bool(matching) or has_topic or not (selection.names or selection.topics)
 
 
-def is_left_out_by_name(selection: RepositorySelection | None, name: RepoName) -> bool:
+def is_repository_excluded_by_name(selection: RepositorySelection | None, name: RepoName) -> bool:
     """Return whether ``selection`` rejects a repository of this name, whatever its other properties are."""
     topics = selection.topics if selection else ()
     return not is_selected(selection, RepositoryCandidate(name, topics=topics))
@@ -166,7 +166,7 @@ class Policy:
     """The accounts that ecos serves. If there are none, it serves the owner of the first installation."""
     aliases: tuple[Alias, ...] = ()
     masters: tuple[IssueRef, ...] = ()
-    words: tuple[RelationWords, ...] = ()
+    words: tuple[CustomRelationPhrase, ...] = ()
     trust: tuple[tuple[RepoName, ...], ...] = ()
     blocked_label: str | None = None
     language: Language = Language.ENGLISH
@@ -174,7 +174,7 @@ class Policy:
     """The owners for whom ecos writes from the start. For others it does so after ``/ecos adopt``."""
     checks: Levels = Levels()
     agents: tuple[Agent, ...] = ()
-    profiles: tuple[Profile, ...] = ()
+    profiles: tuple[WorkerSkillProfile, ...] = ()
     propose_updates: bool = True
     hold_labels: tuple[str, ...] | None = None
     notify_when_free: bool = False
@@ -206,7 +206,7 @@ OWNER_CONFIG_REPOSITORY = ".github"
 
 
 @dataclass(frozen=True, slots=True)
-class FileSettings:
+class ConfigFileSettings:
     """The settings in the configuration file of an owner or a repository.
 
     The fields are those of :class:`Policy`. A field is ``None`` or empty if the file does not set it.
@@ -214,7 +214,7 @@ class FileSettings:
 
     aliases: tuple[Alias, ...] = ()
     masters: tuple[IssueRef, ...] = ()
-    words: tuple[RelationWords, ...] = ()
+    words: tuple[CustomRelationPhrase, ...] = ()
     blocked_label: str | None = None
     language: Language | None = None
     checks: Levels = Levels()
@@ -225,7 +225,7 @@ class FileSettings:
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class FilePlace:
+class ConfigFileLocation:
     """The location of a configuration file: the file of ``kind`` in the default branch of ``repo``."""
 
     repo: RepoId
@@ -240,7 +240,7 @@ class FilePlace:
 class ConfigFile:
     """What ecos has read from the configuration file of an owner or a repository."""
 
-    settings: FileSettings = FileSettings()
+    settings: ConfigFileSettings = ConfigFileSettings()
     """The settings of the last version that had no mistakes."""
     wrong: tuple[int, ...] = ()
     """The numbers of the lines with mistakes in the newest version."""

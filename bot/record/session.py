@@ -11,7 +11,7 @@ SessionId = NewType("SessionId", str)
 """The id of a session: eight hexadecimal digits."""
 
 
-class Strategy(StrEnum):
+class NoteConsistencyStrategy(StrEnum):
     """How the notes of a session are kept consistent between replicas."""
 
     EVENTUAL = "eventual-consistency"
@@ -49,7 +49,7 @@ class Note:
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Erasure:
+class YjsRangeErasure:
     """An order to erase what the Yjs ``client`` wrote in the clock range [``start``, ``end``)."""
 
     client: int

@@ -15,7 +15,12 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
 from bot.features.claims.tools.arguments import Context, ContextReport
 from bot.features.runs import arguments as runs
-from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
+from bot.record.clients import (
+    INTERRUPTIONS,
+    MACHINE_FAULTS,
+    NOT_STARTED_ENDINGS,
+    AgentAttemptEnding,
+)
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
@@ -46,26 +51,26 @@ An agent that does not report it is charged all that it was allowed to spend.
 """
 _INTERRUPTED_MESSAGE = "the agent was interrupted"
 _ENDINGS_BY_INTERRUPTION = {
-    "limit": AttemptEnding.LIMIT,
-    "sign-in": AttemptEnding.SIGN_IN,
-    "quota": AttemptEnding.QUOTA,
+    "limit": AgentAttemptEnding.LIMIT,
+    "sign-in": AgentAttemptEnding.SIGN_IN,
+    "quota": AgentAttemptEnding.QUOTA,
 }
 _REPAIRS_POSSIBLE_WITHOUT_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
 """The reasons for a repair for which merging the base, or testing again, may be enough."""
-_ENDINGS_BY_EXCEPTION: dict[type[Exception], AttemptEnding] = {
-    launch.CannotStart: AttemptEnding.NO_PROGRAM,
-    ForeignCommitsConflict: AttemptEnding.FOREIGN_COMMITS,
-    PlanBranchConflict: AttemptEnding.STOPPED,
-    SiblingsUnavailable: AttemptEnding.CLONE_FAILED,
-    NeedsPerson: AttemptEnding.WORKFLOW_FILES,
-    PullClosed: AttemptEnding.STOPPED,
-    SigningFailed: AttemptEnding.SIGNING,
+_ENDINGS_BY_EXCEPTION: dict[type[Exception], AgentAttemptEnding] = {
+    launch.CannotStart: AgentAttemptEnding.NO_PROGRAM,
+    ForeignCommitsConflict: AgentAttemptEnding.FOREIGN_COMMITS,
+    PlanBranchConflict: AgentAttemptEnding.STOPPED,
+    SiblingsUnavailable: AgentAttemptEnding.CLONE_FAILED,
+    NeedsPerson: AgentAttemptEnding.WORKFLOW_FILES,
+    PullClosed: AgentAttemptEnding.STOPPED,
+    SigningFailed: AgentAttemptEnding.SIGNING,
 }
-_OUTAGE_ENDINGS_BY_STAGE: dict[Stage, AttemptEnding] = {
-    "prepare": AttemptEnding.CLONE_FAILED,
-    "agent": AttemptEnding.NO_PROGRAM,
-    "judge": AttemptEnding.CRASHED,
-    "push": AttemptEnding.PUSH_FAILED,
+_OUTAGE_ENDINGS_BY_STAGE: dict[Stage, AgentAttemptEnding] = {
+    "prepare": AgentAttemptEnding.CLONE_FAILED,
+    "agent": AgentAttemptEnding.NO_PROGRAM,
+    "judge": AgentAttemptEnding.CRASHED,
+    "push": AgentAttemptEnding.PUSH_FAILED,
 }
 """How an attempt ends after an error of git, GitHub or the disk, by the stage in which the error occurred.
 
@@ -73,14 +78,18 @@ An error while judging uses up an attempt, since the agent may have caused it.
 """
 
 
-class Attempt:
+class AttemptExecutor:
     """Runs the stages of one attempt to solve an issue.
 
     ``resize`` is called with the number of slots that the bot wants.
     """
 
     def __init__(
-        self, parts: RunnerParts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
+        self,
+        parts: RunnerParts,
+        slot: int,
+        job: runs.RunnerJob,
+        resize: Callable[[int | None], None],
     ) -> None:
         self.job = job
         self.started_at = time.monotonic()
@@ -148,15 +157,15 @@ class Attempt:
 
     def _save_result(self, result: AttemptResult) -> None:
         """Save what the next attempt must know about ``result``, and add a fault or a refusal to the issue's log."""
-        is_fault = result.ending in MACHINE_FAULTS or result.ending is AttemptEnding.SIGNING
-        if is_fault or result.ending is AttemptEnding.REFUSED:
+        is_fault = result.ending in MACHINE_FAULTS or result.ending is AgentAttemptEnding.SIGNING
+        if is_fault or result.ending is AgentAttemptEnding.REFUSED:
             add_to_log(self._files.log, result.detail)
         is_work_held_up = is_fault and self.claim.stage in ("judge", "push")
         if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not is_work_held_up:
             return
-        failure = "" if result.ending is AttemptEnding.PULL_REQUEST else result.detail
+        failure = "" if result.ending is AgentAttemptEnding.PULL_REQUEST else result.detail
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
-        if result.ending is AttemptEnding.PULL_REQUEST:
+        if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
         self._files.save_attempt(
             replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None)
@@ -176,7 +185,7 @@ class Attempt:
                 self.claim.stage = saved.stage
             elif self.claim.dollars_spent is None and job.dollars_left is not None:
                 return AttemptResult(
-                    AttemptEnding.CRASHED, "its runner was killed, and the cost is not known"
+                    AgentAttemptEnding.CRASHED, "its runner was killed, and the cost is not known"
                 )
             unfinished = (
                 await self._detect_unfinished_work(workspace)
@@ -198,7 +207,10 @@ class Attempt:
                 result = await self._judge.judge_work(
                     workspace, await context_task, passed_before=True
                 )
-                if result.ending not in (AttemptEnding.TESTS_FAILED, AttemptEnding.REFUSED):
+                if result.ending not in (
+                    AgentAttemptEnding.TESTS_FAILED,
+                    AgentAttemptEnding.REFUSED,
+                ):
                     return result
                 self._save_result(result)
             return await self._run_agent_and_judge(workspace, await context_task, conflicts)
@@ -277,7 +289,7 @@ class Attempt:
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
             return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
         if await post_question(self._parts, self.job, workspace):
-            return AttemptResult(AttemptEnding.ASKED, "it asked a person")
+            return AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
         if agent_exit.kind != "silent":
             self.claim.begin_stage("judge", "testing")
         changes = await workspace.collect_changes()
@@ -287,7 +299,7 @@ class Attempt:
         if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work):
             return fault
         if agent_exit.kind == "silent":
-            return AttemptResult(AttemptEnding.SILENT, agent_exit.detail)
+            return AttemptResult(AgentAttemptEnding.SILENT, agent_exit.detail)
         if unfinished := await self._detect_unfinished_work(workspace):
             await self.claim.ensure_still_valid()
             return unfinished
@@ -295,15 +307,17 @@ class Attempt:
             self._update_saved_state(misses_edit=False)
         elif self._files.read_saved_attempt().misses_edit:
             detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
-            return AttemptResult(AttemptEnding.CRASHED, detail)
+            return AttemptResult(AgentAttemptEnding.CRASHED, detail)
         may_merge = agent_exit.kind == "exited"
         result = await self._judge.judge_work(workspace, context, changes, may_merge=may_merge)
         if agent_exit.kind == "crashed" and result.ending in (
-            AttemptEnding.NO_CHANGE,
-            AttemptEnding.TESTS_FAILED,
+            AgentAttemptEnding.NO_CHANGE,
+            AgentAttemptEnding.TESTS_FAILED,
         ):
             return AttemptResult(
-                AttemptEnding.CRASHED, f"{agent_exit.detail}, and {result.detail}", result.output
+                AgentAttemptEnding.CRASHED,
+                f"{agent_exit.detail}, and {result.detail}",
+                result.output,
             )
         return result
 
@@ -380,6 +394,6 @@ class Attempt:
         )
         if saved.error and has_changed and not self._is_last_attempt:
             return AttemptResult(
-                AttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished"
+                AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished"
             )
         return None

@@ -9,7 +9,7 @@ from dataclasses import replace
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BEAT, END
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import read_log_tail
 from bot.runner.folder import SavedAttempt, Stage
@@ -32,7 +32,7 @@ The rest of the time is needed for a last heartbeat and for ending the agent.
 """
 
 
-def _compute_earlier_usage(job: runs.Job, saved: SavedAttempt) -> tuple[float, float | None]:
+def _compute_earlier_usage(job: runs.RunnerJob, saved: SavedAttempt) -> tuple[float, float | None]:
     """Return the seconds and dollars that the attempt had used before this runner took it.
 
     The saved state counts too, since the bot does not store each heartbeat.
@@ -53,7 +53,11 @@ class AttemptClaim:
     """
 
     def __init__(
-        self, parts: RunnerParts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
+        self,
+        parts: RunnerParts,
+        slot: int,
+        job: runs.RunnerJob,
+        resize: Callable[[int | None], None],
     ) -> None:
         self.job = job
         self.stage: Stage = "prepare"
@@ -96,7 +100,7 @@ class AttemptClaim:
             return None
         return spent + (self._dollars_before or 0) + (self.trial_progress.dollars or 0)
 
-    def stop(self, ending: AttemptEnding, detail: str) -> None:
+    def stop(self, ending: AgentAttemptEnding, detail: str) -> None:
         """Tell the attempt to stop with this ending, unless it is publishing.
 
         A push that has begun is finished, together with its pull request.
@@ -146,7 +150,10 @@ class AttemptClaim:
 
     def should_wait_for_cost(self) -> bool:
         """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""
-        gave_back = self.stopped.result().ending in (AttemptEnding.ASKED, AttemptEnding.BLOCKED)
+        gave_back = self.stopped.result().ending in (
+            AgentAttemptEnding.ASKED,
+            AgentAttemptEnding.BLOCKED,
+        )
         return gave_back and self.dollars_spent is None and self.job.dollars_left is not None
 
     async def renew_forever(self) -> None:
@@ -165,7 +172,7 @@ class AttemptClaim:
                 renewed_at = sent_at
             except (Outage, TimeoutError):
                 if time.monotonic() - renewed_at > MAX_UNRENEWED_FRACTION * CLAIM_LIFETIME_SECONDS:
-                    self.stop(AttemptEnding.STOPPED, "the claim could not be renewed")
+                    self.stop(AgentAttemptEnding.STOPPED, "the claim could not be renewed")
 
     async def _send_heartbeat(self, *, retry: bool = False, text_digest: str = "") -> str:
         """Send one heartbeat, and apply the limits or the order to stop that the bot answers with.
@@ -191,11 +198,11 @@ class AttemptClaim:
         if not answer.stop:  # a person may have raised a limit
             progress.most_seconds = answer.seconds_left and seconds_alive + answer.seconds_left
             progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
-        if answer.stop is AttemptEnding.PUSH_FAILED:
+        if answer.stop is AgentAttemptEnding.PUSH_FAILED:
             if self.stage == "push":
                 raise Outage(answer.message)
         elif answer.stop and not (
-            answer.stop is AttemptEnding.LIMIT and self.stage in ("judge", "push")
+            answer.stop is AgentAttemptEnding.LIMIT and self.stage in ("judge", "push")
         ):
             self.stop(answer.stop, answer.message)
         return answer.stale

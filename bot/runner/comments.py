@@ -1,7 +1,7 @@
 """Comments on a pull request with the user's token, without posting the same comment twice."""
 
 from bot.errors import Outage
-from bot.github.objects import Shape
+from bot.github.objects import GitHubShape
 from bot.github.port import Call, GitHub
 from bot.github.reader import (
     build_next_page_call,
@@ -12,7 +12,7 @@ from bot.github.reader import (
 from bot.vocabulary import IssueRef
 
 
-class _BodyResponse(Shape):
+class _BodyResponse(GitHubShape):
     body: str | None = None
 
 

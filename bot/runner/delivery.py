@@ -16,8 +16,8 @@ from bot.features.runs.arguments import (
     MAX_SUMMARY_CHARS,
     MAX_TEST_COMMAND_CHARS,
     MAX_TEST_COMMANDS,
-    Delivered,
-    Job,
+    PushedWork,
+    RunnerJob,
 )
 from bot.runner.comments import post_comment_once
 from bot.runner.description import (
@@ -58,18 +58,18 @@ class WorkEvidence:
     """The repository's template for pull requests."""
 
 
-def clear_agent_summary(parts: RunnerParts, job: Job) -> None:
+def clear_agent_summary(parts: RunnerParts, job: RunnerJob) -> None:
     """Remove what an earlier agent said about its work. Call it before each agent starts."""
     parts.get_agent_summary(job).begin_turn(job.turn)
 
 
-def build_commit_message(parts: RunnerParts, job: Job) -> str:
+def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
     return render_commit_subject(_mask_title(parts, job))
 
 
 async def open_or_update_pull(
     parts: RunnerParts,
-    job: Job,
+    job: RunnerJob,
     workspace: Workspace,
     context: ContextReport,
     evidence: WorkEvidence,
@@ -143,10 +143,10 @@ async def _extend_description(
     raise Outage(f"the description of {pull} changes on GitHub all the time")
 
 
-def describe_delivery(parts: RunnerParts, job: Job, workspace: Workspace) -> Delivered:
+def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> PushedWork:
     """Return the branch, commit, summary and test commands of a push, which the bot stores for the review."""
     report = _build_report(parts, job, workspace, WorkEvidence())
-    return Delivered(
+    return PushedWork(
         branch=workspace.branch,
         commit=workspace.published_commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
@@ -156,7 +156,7 @@ def describe_delivery(parts: RunnerParts, job: Job, workspace: Workspace) -> Del
     )
 
 
-def sanitize_text(parts: RunnerParts, job: Job, workspace: Workspace, text: str) -> str:
+def sanitize_text(parts: RunnerParts, job: RunnerJob, workspace: Workspace, text: str) -> str:
     """Return ``text`` with secrets masked, and with the workspace and home folders shortened to ``.`` and ``~``."""
     home_folder = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
     relative = _shorten_paths(_mask_text(parts.gather_secrets(job), text), workspace.path, ".")
@@ -164,7 +164,7 @@ def sanitize_text(parts: RunnerParts, job: Job, workspace: Workspace, text: str)
 
 
 def _build_report(
-    parts: RunnerParts, job: Job, workspace: Workspace, evidence: WorkEvidence
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, evidence: WorkEvidence
 ) -> Report:
     clean = partial(sanitize_text, parts, job, workspace)
     # Each word is masked apart, since quoting it for a shell can change a secret.
@@ -186,7 +186,7 @@ def _shorten_paths(text: str, folder: Path, replacement: str) -> str:
     return re.sub(rf"(?<![\w.])(?:{spellings})(?![\w-])", replacement, text)
 
 
-def _mask_title(parts: RunnerParts, job: Job) -> Job:
+def _mask_title(parts: RunnerParts, job: RunnerJob) -> RunnerJob:
     return replace(job, title=_mask_text(parts.gather_secrets(job), job.title))
 
 

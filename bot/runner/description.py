@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.errors import Outage
-from bot.features.runs.arguments import Job, Joint
+from bot.features.runs.arguments import JointBranchTarget, RunnerJob
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
@@ -17,9 +17,9 @@ from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
 from bot.text.links import read_links
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
-from bot.text.outline import read_entries
+from bot.text.outline import read_outline_entries
 from bot.text.plain import truncate_line
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.text.templates import MessageTemplates, TemplateMacros
 from bot.vocabulary import Language
 
@@ -54,13 +54,13 @@ class Report:
     broke_off: bool = False
 
 
-def render_pull_title(job: Job) -> str:
+def render_pull_title(job: RunnerJob) -> str:
     """Return the issue's title as one line, in which "Fixes #3" closes nothing."""
     line = " ".join(strip_invisible_characters(job.title).split()) or f"Issue {job.number}"
     return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
-def render_commit_subject(job: Job) -> str:
+def render_commit_subject(job: RunnerJob) -> str:
     """Return the subject of a commit. It contains no words of the agent, since they could not be marked as
     such there.
     """
@@ -69,12 +69,12 @@ def render_commit_subject(job: Job) -> str:
     return f"{_get_texts(job).repair_subject(reasons=job.needs_repair)} {render_pull_title(job)}"
 
 
-def render_report_marker(job: Job, report: Report) -> str:
+def render_report_marker(job: RunnerJob, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
     return render_agent_mark(hash_text(f"{job.turn} {report}"))
 
 
-def render_update_comment(job: Job, report: Report) -> str:
+def render_update_comment(job: RunnerJob, report: Report) -> str:
     """Return the comment that reports a push to a pull request that was open already."""
     texts = _get_texts(job)
     return _join_blocks(
@@ -84,7 +84,9 @@ def render_update_comment(job: Job, report: Report) -> str:
     )
 
 
-def render_pull_description(job: Job, report: Report, issue: str = "", template: str = "") -> str:
+def render_pull_description(
+    job: RunnerJob, report: Report, issue: str = "", template: str = ""
+) -> str:
     """Return the description of a new pull request. ``issue`` is the text of its issue."""
     texts = _get_texts(job)
     criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
@@ -107,7 +109,7 @@ def render_pull_description(job: Job, report: Report, issue: str = "", template:
         length //= 2
 
 
-def render_joint_pull_title(job: Job, joint: Joint) -> str:
+def render_joint_pull_title(job: RunnerJob, joint: JointBranchTarget) -> str:
     """Return the title of the joint pull request that collects the work on a plan's issues."""
     line = (
         " ".join(strip_invisible_characters(joint.title).split()) or _get_texts(job).joint_title()
@@ -115,7 +117,7 @@ def render_joint_pull_title(job: Job, joint: Joint) -> str:
     return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
-def render_joint_pull_opening(job: Job, joint: Joint, template: str) -> str:
+def render_joint_pull_opening(job: RunnerJob, joint: JointBranchTarget, template: str) -> str:
     """Return the text with which a plan's joint pull request begins, before the sections of its issues."""
     return _join_blocks(
         render_agent_mark(hash_text(joint.branch)),
@@ -129,7 +131,7 @@ def render_section_marker(issue: int) -> str:
     return render_agent_mark(hash_text(f"section {issue}"))
 
 
-def add_issue_section(description: str, job: Job, report: Report, issue: str) -> str:
+def add_issue_section(description: str, job: RunnerJob, report: Report, issue: str) -> str:
     """Return the description of a plan's joint pull request with a section for ``job`` added, unless it has one.
 
     ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
@@ -157,7 +159,7 @@ def add_issue_section(description: str, job: Job, report: Report, issue: str) ->
     raise Outage(f"the description of the pull request has no room for {job.item}: shorten it")
 
 
-def _render_issue_section(job: Job, report: Report, issue: str, length: int) -> str:
+def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: int) -> str:
     texts = _get_texts(job)
     criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
     return _join_blocks(
@@ -178,7 +180,7 @@ def _is_ending_readable(ending: str, description: str) -> bool:
     return all(link in statements for link in _parse_link_statements(ending)[:-1])
 
 
-def _render_report(job: Job, report: Report, length: int = MAX_PART_LENGTH) -> str:
+def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH) -> str:
     texts = _get_texts(job)
     return _join_blocks(
         render_report_marker(job, report),
@@ -192,7 +194,9 @@ def _render_report(job: Job, report: Report, length: int = MAX_PART_LENGTH) -> s
 def _find_acceptance_criteria(issue: str) -> list[str]:
     """Return the list entries under a heading such as "Acceptance criteria", with or without a checkbox."""
     boxed = _LIST_ENTRY.sub(_format_as_checkbox, issue)
-    entries = read_entries(parse_markdown(boxed), build_grammar(), _MAX_LIST_ENTRY_LENGTH)
+    entries = read_outline_entries(
+        parse_markdown(boxed), build_grammar_settings(), _MAX_LIST_ENTRY_LENGTH
+    )
     return [boxed[entry.start : entry.end] for entry in entries if entry.criterion]
 
 
@@ -216,7 +220,7 @@ def _render_pull_template(template: str, ending: str, length: int) -> str:
 
 def _parse_link_statements(text: str) -> list[object]:
     """Return the links that ``text`` states, followed by the number of statements that ecos cannot read."""
-    statements = read_links(parse_markdown(text), build_grammar(), description=True)
+    statements = read_links(parse_markdown(text), build_grammar_settings(), description=True)
     links = [(claim.relation, claim.inverse, claim.mention) for claim in statements.claims]
     return [*links, len(statements.unread)]
 
@@ -241,5 +245,5 @@ def _join_blocks(*blocks: str) -> str:
     return "\n\n".join(filter(None, blocks))
 
 
-def _get_texts(job: Job) -> TemplateMacros:
+def _get_texts(job: RunnerJob) -> TemplateMacros:
     return _TEXTS[Language(job.language)]

@@ -5,7 +5,7 @@ from contextlib import AsyncExitStack
 
 from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
@@ -61,7 +61,7 @@ class WorkJudge:
         await workspace.undo_set_up()
         fault = await self._blame.judge_set_up(workspace, setup_exit)
         return fault or AttemptResult(
-            AttemptEnding.TESTS_FAILED, setup_exit.detail, setup_exit.output
+            AgentAttemptEnding.TESTS_FAILED, setup_exit.detail, setup_exit.output
         )
 
     async def judge_work(
@@ -102,7 +102,7 @@ class WorkJudge:
             except ContentRefused as refusal:
                 self._claim.is_publishing = False
                 await self._claim.ensure_still_valid()
-                return AttemptResult(AttemptEnding.REFUSED, str(refusal))
+                return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
 
     async def _judge_changes(
@@ -142,7 +142,9 @@ class WorkJudge:
             detail = (
                 f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
             )
-            return AttemptResult(AttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request)
+            return AttemptResult(
+                AgentAttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request
+            )
         result = await self._publish(workspace, changes, context, evidence)
         return result and result._replace(broke_off=result.broke_off or is_idle)
 
@@ -160,7 +162,7 @@ class WorkJudge:
         summary = self._parts.gather_secrets(self._job).mask(summary)[:TAIL_CHARACTERS]
         if summary:
             add_to_log(self._files.log, f"--- its summary:\n{summary}")
-        return AttemptResult(AttemptEnding.NO_CHANGE, "nothing was changed", summary)
+        return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed", summary)
 
     async def _gather_evidence(self, workspace: Workspace) -> WorkEvidence:
         return WorkEvidence(
@@ -182,7 +184,7 @@ class WorkJudge:
         await self._claim.ensure_still_valid()
         fault = await self._blame.judge_tests(workspace, test_exit)
         return fault or AttemptResult(
-            AttemptEnding.TESTS_FAILED, test_exit.detail, test_exit.output
+            AgentAttemptEnding.TESTS_FAILED, test_exit.detail, test_exit.output
         )
 
     async def _publish(
@@ -212,7 +214,7 @@ class WorkJudge:
         if evidence.broke_off:
             detail += ", although the agent broke off"
         return AttemptResult(
-            AttemptEnding.PULL_REQUEST,
+            AgentAttemptEnding.PULL_REQUEST,
             detail,
             pull_request=pull.number,
             broke_off=evidence.broke_off,

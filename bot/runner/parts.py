@@ -6,17 +6,17 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import Job
-from bot.record.clients import AttemptEnding
+from bot.features.runs.arguments import RunnerJob
+from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import launch
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.check import PublishRules
 from bot.runner.git.program import check_git_version
 from bot.runner.git.workspace import Workspace
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
@@ -35,7 +35,7 @@ class RunnerEvent:
     """The kind of event. ``started`` means that the agent's process is alive."""
     item: str | None = None
     attempt: int | None = None
-    ending: AttemptEnding | None = None
+    ending: AgentAttemptEnding | None = None
     detail: str = ""
     """A text for people, which may name folders of this machine."""
 
@@ -44,11 +44,11 @@ class RunnerEvent:
 class RunnerParts:
     """The profile, connections and folders that all slots of a runner share."""
 
-    profile: Profile
+    profile: AgentLaunchProfile
     bot: BotConnection
     folder: Folder
     pulls: PullRequestClient
-    workspaces: Workspaces
+    workspaces: WorkspaceStore
     environment: Mapping[str, str]
     """The runner's own environment variables, of which an agent gets only a few."""
     report: Callable[[RunnerEvent], None]
@@ -65,20 +65,20 @@ class RunnerParts:
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(command)
 
-    def gather_secrets(self, job: Job | None = None) -> SecretScanner:
+    def gather_secrets(self, job: RunnerJob | None = None) -> SecretScanner:
         """Return the secrets that must not leave this machine. The tokens of ecos are also recognised by
         their format.
         """
         tokens = (self.pulls.token(), job.issue_token if job else "")
         return launch.gather_secrets(self.profile, self.environment, tokens)
 
-    async def get_workspace(self, job: Job) -> Workspace:
+    async def get_workspace(self, job: RunnerJob) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
         rules = PublishRules(self.gather_secrets(job), self.profile.allow)
         joint_branch = job.joint.branch if job.joint else ""
         return await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
 
-    def build_launch_job(self, job: Job, workspace: Workspace) -> launch.LaunchJob:
+    def build_launch_job(self, job: RunnerJob, workspace: Workspace) -> launch.LaunchJob:
         """Return the folders, variables and limits with which the profile's commands run for ``job``."""
         files = self.folder.get_issue_files(job.item)
         return launch.LaunchJob(
@@ -103,12 +103,12 @@ class RunnerParts:
             siblings=workspace.siblings,
         )
 
-    def get_agent_summary(self, job: Job) -> SummaryStore:
+    def get_agent_summary(self, job: RunnerJob) -> SummaryStore:
         return SummaryStore(self.folder.get_issue_files(job.item).scratch)
 
     def build_prompt(
         self,
-        job: Job,
+        job: RunnerJob,
         context: ContextReport,
         conflicts: Sequence[str] = (),
         siblings: Sequence[str] = (),

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from bot.errors import Misconfigured, Outage
 from bot.runner.agents.profiles import (
-    Profile,
+    AgentLaunchProfile,
     load_profile,
     locate_accepted_tests,
     locate_user_profiles,
@@ -21,7 +21,7 @@ from bot.system.tasks import cancel_and_wait
 
 @asynccontextmanager
 async def watch_profile(
-    parts: RunnerParts, file: Path | None, apply_profile: Callable[[Profile], None]
+    parts: RunnerParts, file: Path | None, apply_profile: Callable[[AgentLaunchProfile], None]
 ) -> AsyncIterator[None]:
     """Call ``apply_profile`` with each new valid version of the profile, until the block ends.
 
@@ -37,7 +37,7 @@ async def watch_profile(
 
 
 async def _reload_on_changes(
-    parts: RunnerParts, file: Path | None, apply_profile: Callable[[Profile], None]
+    parts: RunnerParts, file: Path | None, apply_profile: Callable[[AgentLaunchProfile], None]
 ) -> None:
     if file and not await asyncio.to_thread(file.is_file):
         return  # A pipe can be read only once.
@@ -61,12 +61,12 @@ async def _reload_on_changes(
         parts.report(RunnerEvent(event="notice", detail=detail))
 
 
-def _list_changed_keys(old: Profile, new: Profile) -> list[str]:
+def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list[str]:
     """Return the keys in which two profiles differ, so that no test, limit or wrapper changes unnoticed.
 
     Their values are left out, since they may be secret.
     """
-    keys = (key.name for key in fields(Profile) if key.name != "folder")
+    keys = (key.name for key in fields(AgentLaunchProfile) if key.name != "folder")
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     return ["the accepted test commands" if key == "accepted" else key for key in changed]
 
@@ -77,7 +77,7 @@ def _list_watched_files(file: Path | None, environment: Mapping[str, str]) -> It
     )
 
 
-def _reload_profile(parts: RunnerParts, file: Path | None) -> Profile:
+def _reload_profile(parts: RunnerParts, file: Path | None) -> AgentLaunchProfile:
     """Load the profile and validate it as at the start. Raises Misconfigured.
 
     A file that was emptied or removed is refused, since it would leave the shipped profile, without the

@@ -10,9 +10,9 @@ from typing import Literal
 
 from bot.errors import Outage
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.blame import trial
-from bot.runner.git.clone import Clone
+from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
 from bot.runner.pulls import PullRequestClient
 from bot.vocabulary import RepoName
@@ -42,7 +42,7 @@ class ProfileFinding:
 
 
 async def check_agent(
-    profile: Profile, environment: Mapping[str, str], scratch: Path
+    profile: AgentLaunchProfile, environment: Mapping[str, str], scratch: Path
 ) -> list[ProfileFinding]:
     """Give the agent the trivial task in the empty folder ``scratch``, and return what works and what does not.
 
@@ -112,7 +112,7 @@ async def check_push_access(
             detail = "the token shows no repository of your own: name one with --repository"
             return ProfileFinding("push", "warning", detail)
         remote = await pulls.fetch_repository(repository)
-        await Clone(scratch, git, pulls.token).check_push_access(remote)
+        await BareClone(scratch, git, pulls.token).check_push_access(remote)
     except GitFailed as refusal:
         remedy = "The token needs the scope repo, or write access to Contents there."
         return ProfileFinding(

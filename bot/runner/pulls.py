@@ -9,7 +9,7 @@ from typing import Literal
 from urllib.parse import urlsplit
 
 from bot.errors import Outage
-from bot.github.objects import FetchedItem, ObjectWithId, Shape, parse_shape
+from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
 from bot.github.reader import (
     build_repository_path,
@@ -33,29 +33,29 @@ class RemoteRepository(ObjectWithId):
     default_branch: str
 
 
-class _ListedRepository(Shape):
+class _ListedRepository(GitHubShape):
     full_name: str
     archived: bool = False
 
 
-class _IssueResponse(Shape):
+class _IssueResponse(GitHubShape):
     state: str
     number: int
 
 
-class _FileResponse(Shape):
+class _FileResponse(GitHubShape):
     name: str
 
 
-class _DescriptionResponse(Shape):
+class _DescriptionResponse(GitHubShape):
     body: str | None = None
 
 
-class _BranchResponse(Shape):
+class _BranchResponse(GitHubShape):
     ref: str
 
 
-class _PullResponse(Shape):
+class _PullResponse(GitHubShape):
     base: _BranchResponse
     number: int
     state: str

@@ -2,15 +2,15 @@
 
 from typing import NamedTuple
 
-from bot.features.runs.arguments import Delivered
-from bot.record.clients import AttemptEnding
+from bot.features.runs.arguments import PushedWork
+from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.base_copy import BaseCommit
 
 
 class AttemptResult(NamedTuple):
     """How an attempt has ended."""
 
-    ending: AttemptEnding
+    ending: AgentAttemptEnding
     detail: str
     output: str = ""
     """Text for the next prompt: the output of the set-up or test command, or why the agent changed nothing."""
@@ -21,4 +21,4 @@ class AttemptResult(NamedTuple):
     """The claim tokens of the attempts that failed because of the same fault of the profile."""
     base: BaseCommit | None = None
     """The base on which set-up or tests have failed."""
-    delivered: Delivered | None = None
+    delivered: PushedWork | None = None

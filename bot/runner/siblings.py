@@ -57,7 +57,7 @@ class SiblingFetcher:
             sibling.repository.partition("/")[2] for sibling in await self._select_siblings(issues)
         )
 
-    async def _request_siblings(self, issues: Sequence[int]) -> runs.Siblings:
+    async def _request_siblings(self, issues: Sequence[int]) -> runs.SiblingRepositories:
         """Ask the bot which siblings are allowed and which are withheld for the work on ``issues``."""
         profile = self._parts.profile
         configured_siblings = profile.get_siblings(self._repository)
@@ -70,15 +70,15 @@ class SiblingFetcher:
             )
         except (Misconfigured, UserMistake) as refusal:
             if "has no method" in str(refusal):  # an older bot
-                return runs.Siblings()
+                return runs.SiblingRepositories()
             raise Outage(str(refusal)) from None
 
-    async def _select_siblings(self, issues: Sequence[int]) -> list[runs.Sibling]:
+    async def _select_siblings(self, issues: Sequence[int]) -> list[runs.SiblingRepository]:
         """Return the allowed siblings that have a usable and unique folder name, and report the others."""
         answer = await self._request_siblings(issues)
         for repository in answer.withheld:
             self._report_left_out(repository, _WITHHELD_REASON.format(home=self._repository))
-        by_name: dict[str, runs.Sibling] = {}
+        by_name: dict[str, runs.SiblingRepository] = {}
         for sibling in answer.allowed:
             name = sibling.repository.partition("/")[2]
             if not is_valid_copy_name(name):
@@ -92,7 +92,7 @@ class SiblingFetcher:
                 by_name[name.casefold()] = sibling
         return list(by_name.values())
 
-    async def _fetch_copy(self, sibling: runs.Sibling, branch: str) -> Copy | None:
+    async def _fetch_copy(self, sibling: runs.SiblingRepository, branch: str) -> Copy | None:
         name = RepoName(*sibling.repository.split("/"))
         try:
             remote = await self._parts.pulls.fetch_repository(name)

@@ -13,10 +13,10 @@ from msgspec.structs import replace
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST, NEXT
-from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
+from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
-from bot.runner.agents.profiles import Profile
-from bot.runner.attempt import Attempt
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.attempt import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -29,7 +29,7 @@ SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 CLEANUP_INTERVAL_SECONDS = 60
 _MAX_WORKSPACES_PER_CLEANUP = 2_000
-_RUNNER_STOPPED_RESULT = AttemptResult(AttemptEnding.STOPPED, "the runner was stopped")
+_RUNNER_STOPPED_RESULT = AttemptResult(AgentAttemptEnding.STOPPED, "the runner was stopped")
 
 
 class AgentRunner:
@@ -40,7 +40,7 @@ class AgentRunner:
     """
 
     def __init__(self, parts: RunnerParts, work_request: runs.Next, *, once: bool = False) -> None:
-        self.attempts: dict[int, Attempt | None] = {}
+        self.attempts: dict[int, AttemptExecutor | None] = {}
         """The running attempt of each slot, or None while the slot waits for work."""
         self.idle_message = ""
         """The bot's latest explanation of why there is no work."""
@@ -72,7 +72,7 @@ class AgentRunner:
         for attempt in filter(None, self.attempts.values()):
             attempt.claim.stop(_RUNNER_STOPPED_RESULT.ending, _RUNNER_STOPPED_RESULT.detail)
 
-    def change_profile(self, profile: Profile, work_request: runs.Next) -> None:
+    def change_profile(self, profile: AgentLaunchProfile, work_request: runs.Next) -> None:
         """Use ``profile``, and the skills and limits of ``work_request``, from the next attempt on."""
         self._parts = dataclasses.replace(self._parts, profile=profile)
         self._work_request = replace(
@@ -186,12 +186,14 @@ class AgentRunner:
             self.fault_count += answer.reason in ("backoff", "paused", "stale", "stands-back")
             self._stopping.set()
 
-    async def _run_attempt(self, slot: int, job: runs.Job) -> None:
+    async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit()
         profile = self._parts.profile
         self._warn_of_missing_tests(job.repository)
-        attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._set_slot_count)
+        attempt = self.attempts[slot] = AttemptExecutor(
+            self._parts, slot, job, self._set_slot_count
+        )
         self._last_idle_reason = ""
         result = _RUNNER_STOPPED_RESULT
         try:
@@ -208,7 +210,7 @@ class AgentRunner:
         finally:
             self.attempts[slot] = None
 
-    async def _end_claim(self, attempt: Attempt, result: AttemptResult) -> None:
+    async def _end_claim(self, attempt: AttemptExecutor, result: AttemptResult) -> None:
         """Report the result of ``attempt`` to the bot. A runner that is stopping waits only a limited time for that."""
         end_task = asyncio.create_task(attempt.claim.end(result))
         stopping_task = asyncio.create_task(self._stopping.wait())

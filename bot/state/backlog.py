@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.record.action import Action, DesiredAction
+from bot.record.action import Action, DesiredStateAction
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
@@ -29,7 +29,7 @@ class BacklogKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Backlog:
+class InstallationBacklog:
     """The pending work of one kind for one installation."""
 
     what: BacklogKind
@@ -48,8 +48,8 @@ def format_import_name(repo: RepoId) -> str:
 
 def list_backlogs(
     state: State, get_entry_time: Callable[[Index], Instant], excluded: Collection[str] = ()
-) -> tuple[Backlog, ...]:
-    """Return the pending work, with one ``Backlog`` for each kind of work and installation.
+) -> tuple[InstallationBacklog, ...]:
+    """Return the pending work, with one ``InstallationBacklog`` for each kind of work and installation.
 
     ``get_entry_time`` returns the time of a log entry. ``excluded`` names the imports to leave out. Work that
     waits for a repository that is out of reach is left out too.
@@ -83,7 +83,7 @@ def list_backlogs(
             first_failures[key] = min(pending.since, first_failures.get(key, pending.since))
     kind_order = list(BacklogKind)
     return tuple(
-        Backlog(
+        InstallationBacklog(
             kind,
             installation,
             tuple(work for _, work in sorted(pending_work)),
@@ -99,7 +99,7 @@ def list_backlogs(
 
 
 def _is_in_muted_thread(action: Action, state: State) -> bool:
-    threads = action.threads if isinstance(action, DesiredAction) else ()
+    threads = action.affected_threads if isinstance(action, DesiredStateAction) else ()
     return any(get_silence_end(item, state) > state.recorded_at for item in threads)
 
 

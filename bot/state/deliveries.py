@@ -3,7 +3,7 @@
 GitHub can redeliver them for some days. Once one is lost for good, all changes since then are imported again.
 """
 
-from bot.record.payload import DeliveryMissed, Reconciled
+from bot.record.payload import DeliveryMissed, WebhookDeliveriesReconciled
 from bot.state.model import State
 from bot.vocabulary import DAY, HOUR, Duration, Index, InstallationId, Instant, RepoId
 
@@ -64,7 +64,9 @@ def find_start_of_lost_deliveries(state: State, now: Instant) -> Instant | None:
     return Instant(min((reconciled_until, *expired_times)) - MAX_WEBHOOK_DELAY)
 
 
-def apply_reconciliation(branch: State, reconciled: Reconciled, key: str, index: Index) -> None:
+def apply_reconciliation(
+    branch: State, reconciled: WebhookDeliveriesReconciled, key: str, index: Index
+) -> None:
     """Record that all deliveries before ``reconciled.upto`` have arrived or are noted as missed.
 
     If some are lost for good, drop those that GitHub cannot send again, and import the changes since then.

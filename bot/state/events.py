@@ -51,7 +51,7 @@ class Change:
 
 
 @dataclass(frozen=True, slots=True)
-class Transition:
+class StateTransition:
     """A log entry that took effect, with the states before and after it."""
 
     before: State
@@ -66,7 +66,7 @@ class EventSource:
     """A feature's declaration of the event types that it publishes, with the function that finds those events."""
 
     types: tuple[str, ...]
-    changes: Callable[[Transition], Iterable[Change]]
+    changes: Callable[[StateTransition], Iterable[Change]]
     """The function that returns the events of ``types`` that a transition leads to."""
 
 
@@ -83,15 +83,17 @@ def is_uneventful(payload: Payload | None) -> bool:
     return type(payload) is Received
 
 
-def build_transition(before: State, after: State, payload: Payload | None) -> Transition | None:
-    """Return the ``Transition`` for a log entry, or None if the entry cannot lead to events."""
+def build_transition(
+    before: State, after: State, payload: Payload | None
+) -> StateTransition | None:
+    """Return the ``StateTransition`` for a log entry, or None if the entry cannot lead to events."""
     if isinstance(payload, Done) and payload.action in before.outbox:
-        return Transition(before, after, payload, _find_changed_links(before, after, payload))
+        return StateTransition(before, after, payload, _find_changed_links(before, after, payload))
     if not isinstance(payload, Decided) or not (payload.facts or payload.actions):
         return None
     if payload.cause not in before.waiting or payload.cause in after.waiting:
         return None
-    return Transition(before, after, payload, _find_changed_links(before, after, payload))
+    return StateTransition(before, after, payload, _find_changed_links(before, after, payload))
 
 
 def is_link_confirmed(state: State, link: Link) -> bool:

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from operator import attrgetter
 
 from bot.frozen import replace
-from bot.record.fact import BodySeen
+from bot.record.fact import ItemBodyTextSeen
 from bot.record.link import Link, LinksInferred, MirrorEnd, Origin
-from bot.record.policy import FileKind, FilePlace
+from bot.record.policy import ConfigFileLocation, FileKind
 from bot.state import keys, tables
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vouch
@@ -200,7 +200,7 @@ def _remove_item_from_core_tables(branch: State, item: IssueId, index: Index) ->
     bump_item_version(branch, item, index)
 
 
-def record_body_edit(branch: State, new_edit: BodySeen, index: Index) -> None:
+def record_body_edit(branch: State, new_edit: ItemBodyTextSeen, index: Index) -> None:
     """Add an edit to the short history of an item's body.
 
     The history has the last edits by people, then the last ones by ecos, each in GitHub's order, and then the
@@ -233,7 +233,7 @@ def remove_repository(branch: State, repo: RepoId, index: Index) -> None:
         _remove_item_from_core_tables(branch, item, index)
     branch.repositories = _delete_if_present(branch.repositories, repo)
     for kind in FileKind:
-        branch.files = _delete_if_present(branch.files, FilePlace(repo, kind))
+        branch.files = _delete_if_present(branch.files, ConfigFileLocation(repo, kind))
     bump_version(branch, keys.REPOSITORIES, index)
 
 

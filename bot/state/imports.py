@@ -32,9 +32,9 @@ class ImportProgress:
     pages: tuple[tuple[str, Query | None], ...] = ()
     """Each list that the import has started to read, with the query of its next page, or None after the last page."""
     bodies: tuple[int, ...] = ()
-    """The numbers of the items whose text may mention others, accumulated from each ``ImportStep``."""
+    """The numbers of the items whose text may mention others, accumulated from each ``ImportProgressAfterPage``."""
     relatives: tuple[RelationSummary, ...] = ()
-    """What the lists said about the relations of issues, accumulated from each ``ImportStep``."""
+    """What the lists said about the relations of issues, accumulated from each ``ImportProgressAfterPage``."""
 
     @property
     def finished_lists(self) -> set[str]:

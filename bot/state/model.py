@@ -13,25 +13,25 @@ from immutables import Map
 from bot.frozen import dataclass
 from bot.record.action import ActionId, Aspect, Restore
 from bot.record.draft import ModelUsage
-from bot.record.fact import BodySeen
+from bot.record.fact import ItemBodyTextSeen
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
-from bot.record.link import Clue, Evidence, Link, Origin, Provenance, StatedBlocker
-from bot.record.observed import AppSeen
+from bot.record.link import Evidence, InferredLinkClue, Link, Origin, Provenance, StatedBlocker
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import DeliveryMissed
-from bot.record.policy import ConfigFile, FilePlace, Policy
+from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place, Span
 from bot.registry import Registry
 from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.pending import (
+    ActionRefusal,
     DueErasure,
     MistakenCommands,
     PendingAction,
     PostedReply,
-    Refusal,
     WaitingCause,
     WrittenAspect,
 )
-from bot.state.table import Table, Transient
+from bot.state.table import Table, TransientTable
 from bot.vocabulary import (
     Index,
     InstallationId,
@@ -117,7 +117,7 @@ class Repository:
 class Statement:
     """What one text, a description or a comment, says about links, and who wrote its current version and when.
 
-    The fields are those of ``EvidenceStated``. An edited or deleted text keeps its statement even without
+    The fields are those of ``LinkEvidenceStated``. An edited or deleted text keeps its statement even without
     evidence, so that an older webhook does not bring the evidence back.
     """
 
@@ -147,7 +147,7 @@ class Proof:
     """Of the dependencies that share this number in one text, one is enough. It is 0 for all others; see
     ``Evidence``.
     """
-    clue: Clue | None = None
+    clue: InferredLinkClue | None = None
     """What the link is inferred from, or None if the words state it."""
 
     @property
@@ -304,9 +304,9 @@ class State:
     term: Term = Term(0)
     policy: Policy = field(default_factory=Policy)
     policy_hash: str = ""
-    files: Table[FilePlace, ConfigFile] = field(default_factory=Map)
+    files: Table[ConfigFileLocation, ConfigFile] = field(default_factory=Map)
     """The configuration files that repositories have."""
-    app: AppSeen | None = None
+    app: AppIdentitySeen | None = None
     first_owner: str | None = None
     saved: int = 0
     """How many edits of comments were not needed, since a later edit included them."""
@@ -358,12 +358,12 @@ class State:
     """For each item, the replies of ecos that it may have to withdraw."""
     mistaken: Table[IssueId, tuple[MistakenCommands, ...]] = field(default_factory=Map)
     """For each item, the comments with commands that are mistakes."""
-    refused: Table[IssueId, tuple[Refusal, ...]] = field(default_factory=Map)
+    refused: Table[IssueId, tuple[ActionRefusal, ...]] = field(default_factory=Map)
     own: Table[tuple[IssueId, Aspect], WrittenAspect] = field(default_factory=Map)
     """What ecos has written for each aspect that it keeps up to date at an item."""
     restores: Table[IssueId, tuple[Restore, ...]] = field(default_factory=Map)
     """For each item, the last edits of its body that ecos put back."""
-    bodies: Table[IssueId, tuple[BodySeen, ...]] = field(default_factory=Map)
+    bodies: Table[IssueId, tuple[ItemBodyTextSeen, ...]] = field(default_factory=Map)
     """For each item, the last edits of its body: first those by people, then those by ecos."""
     waiting: Table[str, WaitingCause] = field(default_factory=Map)
     """The causes that have no decision yet."""
@@ -404,8 +404,8 @@ class State:
         """
         state = self.create_branch()
         for name in STATE_TABLE_NAMES:
-            setattr(state, name, Transient(getattr(self, name)))
-        state.tables = Map({name: Transient(table) for name, table in self.tables.items()})
+            setattr(state, name, TransientTable(getattr(self, name)))
+        state.tables = Map({name: TransientTable(table) for name, table in self.tables.items()})
         return state
 
     def to_persistent(self, skipped_tables: tuple[str, ...] = ()) -> "State":
@@ -447,7 +447,7 @@ class State:
         """
         return self
 
-    def get_access_start_time(self, installation: InstallationId | None) -> Instant:
+    def get_installation_active_since(self, installation: InstallationId | None) -> Instant:
         """Return the time since which ``installation`` is not suspended. Failures before it do not count as
         an outage.
         """

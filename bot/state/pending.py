@@ -7,7 +7,7 @@ wrong clock: it does not count as recent, and nothing waits for it.
 from bot.frozen import dataclass, field
 from bot.record.action import Action
 from bot.record.detail import Details
-from bot.record.payload import Refused
+from bot.record.payload import PermanentWriteRefusal
 from bot.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 
 MAX_CLOCK_SKEW = Duration(60_000)
@@ -131,12 +131,12 @@ class PendingAction:
 
 
 @dataclass(frozen=True, slots=True)
-class Refusal:
+class ActionRefusal:
     """The record that GitHub refused an action at an item."""
 
     what: str
     """The name that the module ``refusals`` gives to the refused action."""
-    refused: Refused
+    refused: PermanentWriteRefusal
 
 
 @dataclass(frozen=True, slots=True)

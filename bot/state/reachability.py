@@ -8,7 +8,7 @@ sees it, and nothing is read or written there.
 from immutables import Map
 
 from bot.frozen import replace
-from bot.record.fact import ReachChanged
+from bot.record.fact import RepositoryAccessChanged
 from bot.state import graph, keys
 from bot.state.model import Absence, State
 from bot.state.pending import PendingAction, WaitingCause
@@ -49,7 +49,7 @@ def list_retention_deadlines(state: State) -> dict[RepoId, Instant]:
 
 def is_action_out_of_reach(pending: PendingAction, state: State) -> bool:
     """Return whether the action writes in a repository that is out of reach, or changes a relation with one."""
-    return any(map(state.is_out_of_reach, pending.action.repositories))
+    return any(map(state.is_out_of_reach, pending.action.required_repositories))
 
 
 def is_cause_out_of_reach(waiting: WaitingCause, state: State) -> bool:
@@ -57,7 +57,9 @@ def is_cause_out_of_reach(waiting: WaitingCause, state: State) -> bool:
     return waiting.repo is not None and state.is_out_of_reach(waiting.repo)
 
 
-def apply_reach_change(branch: State, fact: ReachChanged, index: Index, now: Instant) -> None:
+def apply_reach_change(
+    branch: State, fact: RepositoryAccessChanged, index: Index, now: Instant
+) -> None:
     """Record that a repository has gone out of reach, or has returned.
 
     After its return, polling must go back to the time at which it had stopped there.

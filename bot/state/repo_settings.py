@@ -13,12 +13,12 @@ from bot.record.policy import (
     OWNER_CONFIG_REPOSITORY,
     Alias,
     ConfigFile,
+    ConfigFileLocation,
+    ConfigFileSettings,
+    CustomRelationPhrase,
     FileKind,
-    FilePlace,
-    FileSettings,
     Levels,
     Policy,
-    RelationWords,
 )
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
@@ -32,7 +32,7 @@ class RepoSettings:
     """The merged settings that apply in the threads of one repository."""
 
     aliases: tuple[Alias, ...]
-    words: tuple[RelationWords, ...]
+    words: tuple[CustomRelationPhrase, ...]
     blocked_label: str | None
     language: Language
 
@@ -43,7 +43,7 @@ def resolve_settings(state: State, repository: RepositorySnapshot | None) -> Rep
     None stands for the terminal, where the settings of the first owner apply.
     """
     files = [file.settings for _, file in _list_config_files(state, repository)]
-    layers: list[FileSettings | Policy] = [*files, state.policy]
+    layers: list[ConfigFileSettings | Policy] = [*files, state.policy]
     return RepoSettings(
         tuple(row for layer in reversed(layers) for row in layer.aliases),
         tuple(row for layer in reversed(layers) for row in layer.words),
@@ -156,24 +156,24 @@ def list_overriding_aliases(
 
 def find_faulty_config_files(
     state: State, repository: RepositorySnapshot
-) -> Iterator[tuple[FilePlace, ConfigFile]]:
+) -> Iterator[tuple[ConfigFileLocation, ConfigFile]]:
     """Yield the configuration files that apply to ``repository`` and whose newest version has mistakes."""
     return ((place, file) for place, file in _list_config_files(state, repository) if file.wrong)
 
 
 def _list_config_files(
     state: State, repository: RepositorySnapshot | None
-) -> tuple[tuple[FilePlace, ConfigFile], ...]:
+) -> tuple[tuple[ConfigFileLocation, ConfigFile], ...]:
     """Return the configuration files that apply to ``repository``, the closest first."""
     if not state.files:
         return ()
-    places = [] if repository is None else [FilePlace(repository.id, FileKind.REPOSITORY)]
+    places = [] if repository is None else [ConfigFileLocation(repository.id, FileKind.REPOSITORY)]
     first_owner = next(iter(state.policy.owners), None) or state.first_owner or ""
     owner_repository = state.find_repository_by_name(
         RepoName(repository.name.owner if repository else first_owner, OWNER_CONFIG_REPOSITORY)
     )
     if owner_repository is not None:
-        places.append(FilePlace(owner_repository.snapshot.id, FileKind.OWNER))
+        places.append(ConfigFileLocation(owner_repository.snapshot.id, FileKind.OWNER))
     return tuple(
         (place, state.files[place])
         for place in places

@@ -15,14 +15,14 @@ from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore
-from bot.record.codec import Tagged
+from bot.record.codec import KindTaggedJson
 from bot.record.draft import ModelUsage
-from bot.record.fact import BodySeen
+from bot.record.fact import ItemBodyTextSeen
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, Origin
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import DeliveryMissed
-from bot.record.policy import ConfigFile, FilePlace, Policy
+from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import (
@@ -35,11 +35,11 @@ from bot.state.model import (
     Statement,
 )
 from bot.state.pending import (
+    ActionRefusal,
     DueErasure,
     MistakenCommands,
     PendingAction,
     PostedReply,
-    Refusal,
     WaitingCause,
     WrittenAspect,
 )
@@ -68,7 +68,7 @@ class _StoredPendingAction:
     """
 
     cause: str
-    action: Tagged
+    action: KindTaggedJson
     place: tuple[Index, int]
     as_of: Index
     attempts: int
@@ -95,8 +95,8 @@ class _StoredState:
     term: Term
     policy: Policy
     policy_hash: str
-    files: Pairs[FilePlace, ConfigFile]
-    app: AppSeen | None
+    files: Pairs[ConfigFileLocation, ConfigFile]
+    app: AppIdentitySeen | None
     first_owner: str | None
     saved: int
     reconciled: Instant
@@ -123,10 +123,10 @@ class _StoredState:
     limited: Pairs[IssueId, Instant]
     spoken: Pairs[IssueId, tuple[PostedReply, ...]]
     mistaken: Pairs[IssueId, tuple[MistakenCommands, ...]]
-    refused: Pairs[IssueId, tuple[Refusal, ...]]
+    refused: Pairs[IssueId, tuple[ActionRefusal, ...]]
     own: Pairs[tuple[IssueId, Aspect], WrittenAspect]
     restores: Pairs[IssueId, tuple[Restore, ...]]
-    bodies: Pairs[IssueId, tuple[BodySeen, ...]]
+    bodies: Pairs[IssueId, tuple[ItemBodyTextSeen, ...]]
     waiting: Pairs[str, WaitingCause]
     missed: Pairs[str, DeliveryMissed]
     outbox: Pairs[ActionId, _StoredPendingAction]
@@ -135,12 +135,12 @@ class _StoredState:
     briefed: Pairs[IssueId, tuple[IssueId, ...]]
     spent: tuple[int, ModelUsage]
     written: Pairs[InstallationId, tuple[Instant, ...]]
-    tables: tuple[Tagged, ...]
+    tables: tuple[KindTaggedJson, ...]
     versions: Pairs[str, Index]
 
 
 @dataclass(frozen=True, slots=True)
-class _Snapshot:
+class _VersionedState:
     """A stored state, with the version of the fold that built it."""
 
     fold_version: int
@@ -160,7 +160,7 @@ def serialize_state(state: State) -> bytes:
         for name, table in sorted(state.tables.items())
         if table
     )
-    return codec.dump(_Snapshot(FOLD_VERSION, _StoredState(**values)))
+    return codec.encode_document(_VersionedState(FOLD_VERSION, _StoredState(**values)))
 
 
 def deserialize_state(data: bytes) -> State:
@@ -168,7 +168,7 @@ def deserialize_state(data: bytes) -> State:
 
     Raises BrokenInvariant for a snapshot of another fold version.
     """
-    snapshot = codec.load(_Snapshot, data)
+    snapshot = codec.decode_document(_VersionedState, data)
     if snapshot.fold_version != FOLD_VERSION:
         raise BrokenInvariant(
             f"a snapshot of fold version {snapshot.fold_version} where {FOLD_VERSION} is needed"
@@ -194,7 +194,7 @@ def _to_sorted_pairs(value: object) -> Any:
     return tuple(sorted(value.items(), key=_get_pair_key)) if isinstance(value, Map) else value
 
 
-def _decode_feature_tables(saved: Mapping[str, Tagged]) -> Map[str, Map[Any, Any]]:
+def _decode_feature_tables(saved: Mapping[str, KindTaggedJson]) -> Map[str, Map[Any, Any]]:
     """Decode the tables of features from a snapshot.
 
     A table that was empty, or did not exist yet, is not in the snapshot, and is returned empty.
@@ -209,11 +209,11 @@ def _decode_feature_tables(saved: Mapping[str, Tagged]) -> Map[str, Map[Any, Any
     )
 
 
-def _decode_table_rows(table: FeatureTable[Key, Value], saved: Tagged) -> Any:
+def _decode_table_rows(table: FeatureTable[Key, Value], saved: KindTaggedJson) -> Any:
     """Decode the saved rows of a feature's table as key-value pairs."""
     pair_type = GenericAlias(tuple, (table.key, table.value))
     rows_type: Any = GenericAlias(tuple, (pair_type, ...))
-    return codec.load(rows_type, saved.data)
+    return codec.decode_document(rows_type, saved.data)
 
 
 def _get_pair_key(pair: tuple[Key, Value]) -> Key:

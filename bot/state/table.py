@@ -1,10 +1,10 @@
 """Defines the kinds of table that the state consists of.
 
-Tables are normally persistent ``Map`` objects, and are replaced by ``Transient`` objects while many entries
+Tables are normally persistent ``Map`` objects, and are replaced by ``TransientTable`` objects while many entries
 are folded in a row.
 
 All have the same interface: ``table = table.set(key, value)``. A ``Map`` returns a new table and stays
-unchanged, and so do the ``TableView`` and ``TableSubset`` that a decision reads. A ``Transient`` is changed
+unchanged, and so do the ``TableView`` and ``TableSubset`` that a decision reads. A ``TransientTable`` is changed
 in place, which is several times as fast, so only the fold that made it may hold it.
 """
 
@@ -140,10 +140,10 @@ def find_changed_keys(before: Mapping[Key, Value], after: Mapping[Key, Value]) -
     return [key for key in after.list_written_keys() if after.get(key) != before.get(key)]
 
 
-__all__ = ["Key", "Table", "Transient", "Value"]
+__all__ = ["Key", "Table", "TransientTable", "Value"]
 
 
-class Transient(dict[Key, Value]):
+class TransientTable(dict[Key, Value]):
     """A table whose ``set`` and ``delete`` change it in place."""
 
     __slots__ = ()
@@ -158,5 +158,5 @@ class Transient(dict[Key, Value]):
 
 
 Table: TypeAlias = (
-    Map[Key, Value] | Transient[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]
+    Map[Key, Value] | TransientTable[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]
 )

@@ -93,7 +93,7 @@ class ItemStatus:
 
 
 @dataclass(frozen=True, slots=True)
-class Cycle:
+class LinkCycle:
     """A cycle of links that all have the same relation."""
 
     relation: Relation
@@ -102,7 +102,7 @@ class Cycle:
 
 
 @dataclass(frozen=True, slots=True)
-class Overview:
+class StateOverview:
     """Summary figures for the whole state, as of the log entry ``applied``."""
 
     applied: Index
@@ -130,10 +130,10 @@ class Overview:
     """The number of repositories in which ecos is installed and which it can reach."""
     imported: int
     """The number of the ``installed`` repositories that are fully read."""
-    circles: tuple[Cycle, ...]
+    circles: tuple[LinkCycle, ...]
 
 
-def build_overview(state: State) -> Overview:
+def build_overview(state: State) -> StateOverview:
     """Return the summary figures for the whole state."""
     links_in_effect = [record for record in state.links.values() if record.is_in_effect]
     parked_count = sum(waiting.parked is not None for waiting in state.waiting.values())
@@ -146,7 +146,7 @@ def build_overview(state: State) -> Overview:
     action_counts = Counter(
         codec.get_kind_name(type(pending.action)) for pending in state.outbox.values()
     )
-    return Overview(
+    return StateOverview(
         applied=state.applied,
         recorded_at=state.recorded_at,
         term=state.term,
@@ -166,7 +166,7 @@ def build_overview(state: State) -> Overview:
         missed=tuple(sorted(state.missed)),
         installed=len(installed),
         imported=len(installed.difference(state.imports)),
-        circles=tuple(Cycle(relation, path) for relation, path in find_all_cycles(state)),
+        circles=tuple(LinkCycle(relation, path) for relation, path in find_all_cycles(state)),
     )
 
 

@@ -15,7 +15,7 @@ from bot.system.tasks import wait_for
 
 if sys.platform == "win32":
     from bot.system.windows import JOB_CREATION_FLAGS
-    from bot.system.windows import Job as _Group
+    from bot.system.windows import WindowsJobObject as _Group
 
     def _build_process_group_options() -> dict[str, Any]:
         return {"creationflags": JOB_CREATION_FLAGS}
@@ -123,7 +123,11 @@ class ChildProcess(asyncio.SubprocessProtocol):
         return self.returncode
 
     async def stop(self, grace: float = 0) -> None:
-        """Ask the program to end, kill it after ``grace`` seconds or if the call is cancelled, and close its pipes."""
+        """End the program, wait until it has exited, and close its pipes.
+
+        Without ``grace``, the program is killed at once. Otherwise it is first asked to end, and is killed
+        after ``grace`` seconds or when the call is cancelled.
+        """
         try:
             if grace and self._group and self.returncode is None:
                 self._group.ask_to_end()

@@ -31,7 +31,7 @@ class RestartablePart(Protocol):
         """Do the part's work until the call is cancelled."""
 
 
-class Supervisor:
+class TaskSupervisor:
     """Runs a replica's background tasks: it reports when an essential one ends, and restarts the others."""
 
     def __init__(self) -> None:

@@ -39,7 +39,7 @@ They are ERROR_UNEXP_NET_ERR, ERROR_NETNAME_DELETED, ERROR_CONNECTION_ABORTED, W
 WSAECONNRESET.
 """
 JOB_CREATION_FLAGS = win32process.CREATE_NEW_PROCESS_GROUP | win32process.CREATE_SUSPENDED
-"""The creation flags for a process that will be put into a :class:`Job`."""
+"""The creation flags for a process that will be put into a :class:`WindowsJobObject`."""
 
 
 @contextmanager
@@ -141,7 +141,7 @@ def has_inherited_rights(path: Path) -> bool:
     return any(flags & security.INHERITED_ACE for (_, flags), *_ in entries)
 
 
-class Job:
+class WindowsJobObject:
     """A Windows job object, which holds a process and all processes that it starts.
 
     They are all killed when the current process ends, however that happens. The process ``pid`` must be

@@ -33,7 +33,7 @@ def strip_hidden_characters(row: str) -> str:
     return "".join(character for character in row if not is_hidden_character(character))
 
 
-def measure_bot_prefix(row: str, slug: str) -> int | None:
+def find_command_prefix_length(row: str, slug: str) -> int | None:
     """Return the length of the ``/ecos`` or ``@slug`` that ``row`` begins with, or None if it does not
     address the bot.
     """
@@ -48,7 +48,7 @@ def is_addressed_to_bot(row: str, slug: str) -> bool:
     may_address_bot = "/" in row or "@" in row  # most rows need no closer look
     return (
         may_address_bot
-        and measure_bot_prefix(strip_hidden_characters(row).strip(), slug) is not None
+        and find_command_prefix_length(strip_hidden_characters(row).strip(), slug) is not None
     )
 
 

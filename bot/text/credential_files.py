@@ -2,7 +2,7 @@
 
 import re
 
-from bot.text.secrets import SecretScanner, extract_secrets
+from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 _CREDENTIAL_FILE_NAME = re.compile(
     r"""(?:^|/)(?: \.env(?:[._-][^/]+)? | [^/]+\.env | id_(?:rsa|dsa|ecdsa|ed25519)(?:[_-][^/.]+)?
@@ -50,12 +50,12 @@ def is_example_file_name(path: str) -> bool:
     return _EXAMPLE_FILE_NAME.search(path) is not None
 
 
-def is_key_file(text: str) -> bool:
+def starts_with_private_key_header(text: str) -> bool:
     """Return whether ``text`` begins with the header of a private key."""
     return _PRIVATE_KEY_HEADER.match(text) is not None
 
 
-def may_hold_credentials(path: str) -> bool:
+def is_likely_credential_path(path: str) -> bool:
     """Return whether a file must be kept from a model, judging by its path alone."""
     is_suspect = is_credential_file_name(path) or _SUSPECT_FILE_NAME.search(path) is not None
     return is_suspect and not is_example_file_name(path)
@@ -65,15 +65,15 @@ def redact_file_for_model(text: str) -> str | None:
     """Return what a model may read of a file: None if the file contains a key, otherwise its text with
     passwords masked.
     """
-    if is_key_file(text) or SecretScanner().find(text):
+    if starts_with_private_key_header(text) or SecretScanner().find(text):
         return None
     return mask_credentials(text)
 
 
 def mask_credentials(text: str) -> str:
     """Mask keys of well-known forms, and values that the text itself calls a password or a key."""
-    secret_values = list(extract_secrets({"": text}))
+    secret_values = list(extract_secrets_from_variables({"": text}))
     for pattern in _ASSIGNMENT_PATTERNS:
         for name, value in pattern.findall(text):
-            secret_values += extract_secrets({name: value})
+            secret_values += extract_secrets_from_variables({name: value})
     return SecretScanner(filter(_LITERAL_VALUE.fullmatch, secret_values)).mask(text)

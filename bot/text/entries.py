@@ -3,10 +3,10 @@
 from dataclasses import dataclass, field
 from enum import Enum, StrEnum
 
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 
 
-class EntryKind(StrEnum):
+class OutlineEntryKind(StrEnum):
     """The kind of line that an entry of an outline was read from."""
 
     HEADING = "heading"
@@ -16,7 +16,7 @@ class EntryKind(StrEnum):
     """Any other line, or row of a table, that mentions items."""
 
 
-class CountsAsWork(Enum):
+class WhereCountsAsWork(Enum):
     """Says in which issues an entry counts as a piece of work: in none, only in master issues, or in all."""
 
     NOWHERE = "nowhere"
@@ -25,27 +25,27 @@ class CountsAsWork(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class OutlineEntry:
     """One heading, task or reference of a plan's outline. Its line is ``source[start:end]``."""
 
-    kind: EntryKind
+    kind: OutlineEntryKind
     words: str
     start: int
     end: int
     ticked: bool | None = None
     """Whether the entry's checkbox is ticked, or None if it has no checkbox."""
-    mentions: tuple[Mention, ...] = ()
+    mentions: tuple[ItemMention, ...] = ()
     """The items that the entry mentions, except those that it waits for or is part of."""
     under: int | None = None
     """The index of the task that contains the entry, or else the index of its heading."""
-    stands: tuple[Mention, ...] = ()
+    stands: tuple[ItemMention, ...] = ()
     """The mentions of the items that are the entry's own work. The entry only cites its other mentions."""
-    requires: tuple[Mention, ...] = ()
+    requires: tuple[ItemMention, ...] = ()
     """The items that the entry waits for."""
-    counts: CountsAsWork = CountsAsWork.NOWHERE
-    blocks: tuple[Mention, ...] = ()
+    counts: WhereCountsAsWork = WhereCountsAsWork.NOWHERE
+    blocks: tuple[ItemMention, ...] = ()
     """The items that wait for the entry."""
-    alternatives: tuple[tuple[Mention, ...], ...] = ()
+    alternatives: tuple[tuple[ItemMention, ...], ...] = ()
     """Groups of items within ``requires``. One item of each group is enough."""
     criterion: bool = False
     """Whether the entry is an acceptance criterion, a checkbox that says when the work is finished. It never
@@ -72,17 +72,17 @@ class Entry:
     def is_work(self) -> bool:
         """Whether the entry counts as work, at least in a master issue."""
         has_status = bool(self.stands) or self.ticked is not None
-        return self.counts is not CountsAsWork.NOWHERE and (
+        return self.counts is not WhereCountsAsWork.NOWHERE and (
             has_status or self.goal or self.step or self.unknown
         )
 
 
-OrderNode = int | Mention
+OrderNode = int | ItemMention
 """A piece of work that a plan puts in order: the index of an entry in the outline, or the mention of an item."""
 
 
 @dataclass(frozen=True, slots=True)
-class Ordering:
+class PrecedenceConstraint:
     """A statement, written at ``source[start:end]``, that all work in ``earlier`` comes before all work in
     ``later``.
     """
@@ -94,17 +94,17 @@ class Ordering:
 
 
 @dataclass(slots=True)
-class Outline:
+class PlanOutline:
     """The structure of a plan: its entries, its acceptance criteria and the order that it states."""
 
-    entries: list[Entry] = field(default_factory=list)
-    aside: list[Mention] = field(default_factory=list)
+    entries: list[OutlineEntry] = field(default_factory=list)
+    aside: list[ItemMention] = field(default_factory=list)
     """The mentions that state nothing about the issue itself, such as an item that only one entry requires."""
-    numbers: list[Mention] = field(default_factory=list)
+    numbers: list[ItemMention] = field(default_factory=list)
     """The mentions that mean no item, but a number of the plan's own, such as that of a table's row."""
-    fenced: list[Mention] = field(default_factory=list)
+    fenced: list[ItemMention] = field(default_factory=list)
     """The mentions in a ``[tasklist]`` block, which other parsers see as code."""
     phase_lines: list[range] = field(default_factory=list)
     """The offsets of the lines that make a whole phase wait for a reference that only looks like an item."""
-    criteria: list[Entry] = field(default_factory=list)
-    order: list[Ordering] = field(default_factory=list)
+    criteria: list[OutlineEntry] = field(default_factory=list)
+    order: list[PrecedenceConstraint] = field(default_factory=list)

@@ -12,7 +12,7 @@ Fingerprint = tuple[str, int, str]
 """The hash of a value's last ``MIN_SECRET_CHARS`` characters, the value's length, and the hash of the whole value."""
 
 
-def compute_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
+def compute_secret_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
     """Return the fingerprints of the values that are neither too short nor too long, the shortest first."""
     values_by_length = sorted(
         (len(value), value)
@@ -25,7 +25,7 @@ def compute_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
     )
 
 
-def find_fingerprinted_values(text: str, fingerprints: Iterable[Fingerprint]) -> Iterator[str]:
+def find_secrets_by_fingerprint(text: str, fingerprints: Iterable[Fingerprint]) -> Iterator[str]:
     """Yield the parts of ``text`` that have one of the fingerprints."""
     candidates_by_ending: dict[str, list[tuple[int, str]]] = {}
     for ending_hash, length, value_hash in fingerprints:

@@ -38,17 +38,23 @@ class HeadingTopic(Enum):
     OTHER = "other"
 
 
-def _compile_alternatives(patterns: str) -> re.Pattern[str]:
+def _compile_whole_word_alternatives(patterns: str) -> re.Pattern[str]:
     """Compile comma-separated patterns into one that matches any of them as whole words."""
     return re.compile(rf"\b(?:{'|'.join(pattern.strip() for pattern in patterns.split(','))})\b")
 
 
 _TOPIC_PATTERNS = (
-    (HeadingTopic.STUCK, _compile_alternatives(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
-    (HeadingTopic.DIARY, _compile_alternatives(r"proof of life, preuves? de vie, journal de bord")),
+    (
+        HeadingTopic.STUCK,
+        _compile_whole_word_alternatives(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$"),
+    ),
+    (
+        HeadingTopic.DIARY,
+        _compile_whole_word_alternatives(r"proof of life, preuves? de vie, journal de bord"),
+    ),
     (
         HeadingTopic.CRITERIA,
-        _compile_alternatives(
+        _compile_whole_word_alternatives(
             r"""(acceptance|success|exit|completion|done|release|validation) (criteria|criterion|conditions),
             definition (of|de|du) \W*(done|ready|fini|termine), conditions of satisfaction,
             (criteres?|regles?|conditions?) (d ?|de )(accepta\w+|succes|reussite|validation|sortie|fin|completion),
@@ -66,7 +72,7 @@ _TOPIC_PATTERNS = (
     ),
     (
         HeadingTopic.EXCLUDED,
-        _compile_alternatives(
+        _compile_whole_word_alternatives(
             r"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
             ^\W*(requires|needs|blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
             not (in scope|planned|included), wont (do|fix), ^\W*dependances?\W*$, prerequis, prealables?,
@@ -76,7 +82,7 @@ _TOPIC_PATTERNS = (
     ),
     (
         HeadingTopic.REMARKS,
-        _compile_alternatives(
+        _compile_whole_word_alternatives(
             r"""related, (other|sibling|linked) (master issues|plans|epics), autres (plans|epics), ^\W*(see|voir),
             phase dependencies, discussions?, suggestions, references?,
             background, context, prior, previous, earlier, history, notes?,
@@ -86,19 +92,22 @@ _TOPIC_PATTERNS = (
             change ?log, release notes, what(s)? changed, journal des modifications"""
         ),
     ),
-    (HeadingTopic.BLOCKERS, _compile_alternatives("blockers?, blocking issues, bloquants?")),
+    (
+        HeadingTopic.BLOCKERS,
+        _compile_whole_word_alternatives("blockers?, blocking issues, bloquants?"),
+    ),
     (
         HeadingTopic.WORK,
-        _compile_alternatives(
+        _compile_whole_word_alternatives(
             r"""sub ?(issues?|tasks?|tickets?), child(ren)?, task ?(s|list), to ?dos?, work (items?|packages?),
             check ?list, (phase|milestone|sprint|wave|stage|etape|jalon|lot) \w+, phases, ^\W*work\W*$,
             sous (tickets?|taches?), taches, a faire, enfants, travaux"""
         ),
     ),
-    (HeadingTopic.SCOPE, _compile_alternatives("scope, perimetre")),
+    (HeadingTopic.SCOPE, _compile_whole_word_alternatives("scope, perimetre")),
     (
         HeadingTopic.PLAN,
-        _compile_alternatives(
+        _compile_whole_word_alternatives(
             r"""workstreams?, plan, planned, roadmap, backlog, steps?, milestones, deliverables, stories, epics,
             breakdown, remaining, track \w, goals, objectives, etapes, livrables, feuille de route, chantiers?,
             objectifs, prevue?s?, reste"""
@@ -106,7 +115,7 @@ _TOPIC_PATTERNS = (
     ),
     (
         HeadingTopic.MAYBE_WORK,
-        _compile_alternatives(
+        _compile_whole_word_alternatives(
             r"""work, issues, tickets, prs, pull requests, implementation, progress, status, done, next, tracking,
             features, travail, suivi, en cours"""
         ),
@@ -114,7 +123,7 @@ _TOPIC_PATTERNS = (
 )
 """Each topic with the pattern of its headings. The first match wins, so "Related tasks" are remarks."""
 
-_CITATION_WORDS = _compile_alternatives(
+_CITATION_WORDS = _compile_whole_word_alternatives(
     r"""affect(s|ed)?, impact(s|ed), (seen|reported|observed|mentioned|raised|discussed|found) (\w+ )?(in|by|here),
     (also|already) (seen|reported), happen(s|ed), occurr?(s|ed|ences?), came up, same (\w+ )?(as|in), examples?,
     (concerne|impacte|touche|affecte)e?s?, (vu|signale|observe|constate|mentionne)e?s? (\w+ )?dans, deja vue?s?,
@@ -148,7 +157,7 @@ def classify_heading(words: str) -> HeadingTopic:
     return HeadingTopic.OTHER
 
 
-def introduces_citations(line: str) -> bool:
+def introduces_list_of_cited_items(line: str) -> bool:
     """Return whether the list below ``line`` only cites its items, as it does below "Seen before in:" or
     "Related issues".
     """
@@ -162,7 +171,7 @@ def introduces_citations(line: str) -> bool:
     )
 
 
-def is_status_board(source: str) -> bool:
+def has_status_board_headings(source: str) -> bool:
     """Return whether the headings of ``source`` sort work by status, as "In progress" and "Done" do."""
     return bool(_BOARD_COLUMN_HEADING.search(source))
 

@@ -66,7 +66,7 @@ def strip_invisible_characters(source: str) -> str:
     Single joiners, variation selectors and direction marks stay where an emoji or a script needs them.
     """
 
-    def choose_replacement(match: re.Match[str]) -> str:
+    def replace_if_invisible(match: re.Match[str]) -> str:
         character = match[0]
         if len(character) > 1 or character in _VISIBLE_FORMAT_CHARACTERS:
             return character
@@ -75,14 +75,14 @@ def strip_invisible_characters(source: str) -> str:
         is_invisible = is_hidden_character(character) or _IGNORABLE_CHARACTER.match(character)
         return (
             character
-            if not is_invisible or _is_invisible_character_needed(source, match.start())
+            if not is_invisible or _is_needed_by_emoji_or_script(source, match.start())
             else ""
         )
 
-    return _FLAG_OR_UNUSUAL_CHARACTER.sub(choose_replacement, source)
+    return _FLAG_OR_UNUSUAL_CHARACTER.sub(replace_if_invisible, source)
 
 
-def _is_invisible_character_needed(source: str, offset: int) -> bool:
+def _is_needed_by_emoji_or_script(source: str, offset: int) -> bool:
     """Return whether an emoji or a script needs the invisible character at ``offset``."""
     character = source[offset]
     before = source[offset - 1 : offset]
@@ -112,7 +112,9 @@ def _strip_html_comments(source: str) -> str:
         return source
     delimiters = [*_COMMENT_DELIMITER.finditer(source)]
     literal_indices = (
-        _find_literal_delimiters(source) if len(delimiters) <= MAX_COMMENT_DELIMITERS else set()
+        _find_visible_comment_delimiters(source)
+        if len(delimiters) <= MAX_COMMENT_DELIMITERS
+        else set()
     )
     active_delimiters = (
         delimiter for index, delimiter in enumerate(delimiters) if index not in literal_indices
@@ -133,39 +135,39 @@ def _strip_html_comments(source: str) -> str:
     return "".join((*parts, source[position:]))
 
 
-def _find_literal_delimiters(source: str) -> set[int]:
+def _find_visible_comment_delimiters(source: str) -> set[int]:
     """Return the indices of the matches of ``_COMMENT_DELIMITER`` that GitHub shows as text, for example in code.
 
     The parser gives no offsets, so each delimiter is tagged with its index before the text is parsed.
     """
     numbers = count()
 
-    def tag_with_index(delimiter: re.Match[str]) -> str:
+    def tag_delimiter_with_index(delimiter: re.Match[str]) -> str:
         number = f"\ue000{next(numbers)}\ue000"
         if delimiter["empty"]:
             return f"<!--{number}-->"
         return delimiter[0] + number if delimiter.lastgroup else number + delimiter[0]
 
-    tokens = _get_parser().parse(
-        _COMMENT_DELIMITER.sub(tag_with_index, source.replace("\ue000", "\ue001"))
+    tokens = _get_markdown_parser().parse(
+        _COMMENT_DELIMITER.sub(tag_delimiter_with_index, source.replace("\ue000", "\ue001"))
     )
     return {
         int(number)
-        for text in _list_literal_texts(tokens)
+        for text in _list_text_and_code_contents(tokens)
         for number in _DELIMITER_INDEX.findall(text)
     }
 
 
-def _list_literal_texts(tokens: list[Token]) -> Iterator[str]:
+def _list_text_and_code_contents(tokens: list[Token]) -> Iterator[str]:
     """Yield the content of the tokens that are shown as written: plain text and code."""
     for token in tokens:
         if token.type in _LITERAL_TOKEN_TYPES:
             yield token.content
         elif token.type == "inline":
-            yield from _list_literal_texts(token.children or [])
+            yield from _list_text_and_code_contents(token.children or [])
 
 
-def mark_block_quotes(source: str) -> str:
+def mark_block_quotes_as_untrusted(source: str) -> str:
     """Begin each block quote with ``QUOTE_MARK``, since a reply may quote anybody.
 
     Alerts are not marked, since they are the writer's own words.
@@ -176,7 +178,7 @@ def mark_block_quotes(source: str) -> str:
     lines = _LINE_WITH_ENDING.findall(source)
     quote_end = 0
     indent_by_line = dict[int, str]()
-    for token in _get_parser(inline=False).parse(source):
+    for token in _get_markdown_parser(inline=False).parse(source):
         if token.type == "blockquote_open" and token.map and token.map[0] >= quote_end:
             line = lines[token.map[0]]
             if not (token.level == 0 and _ALERT_HEADER.fullmatch(line.lstrip())):
@@ -189,6 +191,6 @@ def mark_block_quotes(source: str) -> str:
 
 
 @cache
-def _get_parser(*, inline: bool = True) -> MarkdownIt:
+def _get_markdown_parser(*, inline: bool = True) -> MarkdownIt:
     parser = MarkdownIt("commonmark").enable("table")
     return parser if inline else parser.disable("inline")

@@ -10,35 +10,43 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from bot.frozen import dataclass, replace
-from bot.text.entries import Outline
-from bot.text.markdown.document import Block, Document, Line
+from bot.text.entries import PlanOutline
+from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.reader import parse_markdown
-from bot.text.markdown.tasklists import unfence_tasklists
-from bot.text.mentions import LineMention, Mention, parse_reference
+from bot.text.markdown.tasklists import blank_out_tasklist_fences
+from bot.text.mentions import ItemMention, MentionInLine, parse_single_item_reference
 from bot.text.phrases import MEANS_DEPENDS_ON
-from bot.text.relations import Grammar, RelationWord
+from bot.text.relations import DirectedRelation, GrammarSettings
 from bot.text.sentences.clauses import StatedRelation
 from bot.text.sentences.closing_keywords import (
     has_closing_keyword,
-    has_keyword_before_short_name,
+    has_closing_keyword_before_repository_alias,
     normalize_closing_keywords,
 )
-from bot.text.sentences.groups import GroupedLine, ItemGroup, group_line_items
-from bot.text.sentences.list_labels import ListLabel, ListLabelTracker
-from bot.text.sentences.lookalikes import Likeness
-from bot.text.sentences.stacks import find_stack_statements
-from bot.text.sentences.statements import (
-    GroupStatement,
-    follows_empty_checkbox,
-    parse_group_statements,
+from bot.text.sentences.groups import (
+    ItemReferenceGroup,
+    LineWithItemGroups,
+    tokenize_line_and_group_items,
 )
-from bot.text.sentences.tables import Cell, group_cells_into_tables, parse_table_statements
+from bot.text.sentences.list_labels import ListLabelMeaning, ListLabelTracker
+from bot.text.sentences.lookalikes import ReferenceLikeness
+from bot.text.sentences.stacks import find_dependencies_in_pull_stacks
+from bot.text.sentences.statements import (
+    ItemGroupRelation,
+    follows_empty_checkbox,
+    parse_relation_for_each_item_group,
+)
+from bot.text.sentences.tables import (
+    TokenizedCell,
+    group_cells_into_tables,
+    parse_relations_of_table_cells,
+)
 from bot.text.sentences.trailers import (
-    Trailer,
-    find_entry_trailers,
+    DependencyTrailer,
     find_line_trailers,
-    find_row_trailers,
-    is_none_in_inline_code,
+    find_trailers_in_label_and_value_cells,
+    find_trailers_with_value_below_label,
+    is_inline_code_saying_no_dependency,
 )
 from bot.text.sentences.wrapped_lines import join_wrapped_lines
 from bot.vocabulary import Relation
@@ -57,7 +65,7 @@ class LinkStatement:
 
     relation: Relation
     inverse: bool
-    mention: Mention
+    mention: ItemMention
     start: int
     end: int
     keyword: bool = False
@@ -70,7 +78,7 @@ class LinkStatement:
     """Whether another item is between this item and the closing keyword, so that the pull request does not
     close this item.
     """
-    guess: RelationWord | None = None
+    guess: DirectedRelation | None = None
     """The relation that a plain mention may mean."""
     either: int = 0
     """A number shared by dependencies that are alternatives, as in ``#3 or #4``. It is 0 for all other links."""
@@ -81,12 +89,12 @@ class LinkStatement:
         return self.relation is Relation.DEPENDS_ON and not self.inverse
 
     @property
-    def is_closing(self) -> bool:
+    def closes_mentioned_item(self) -> bool:
         """Whether the statement says that the text's own item, if that is a pull request, closes the mentioned item."""
         return self.keyword or (self.relation is Relation.CLOSES and not self.inverse)
 
     @property
-    def is_closing_on_github(self) -> bool:
+    def is_recognized_as_closing_by_github(self) -> bool:
         """Whether GitHub itself reads the statement as closing the item. GitHub knows no short names of
         repositories.
         """
@@ -122,9 +130,9 @@ class ParsedLinks:
 
 
 def read_links(
-    document: Document,
-    grammar: Grammar,
-    outline: Outline | None = None,
+    document: MarkdownDocument,
+    grammar: GrammarSettings,
+    outline: PlanOutline | None = None,
     *,
     description: bool = False,
 ) -> ParsedLinks:
@@ -140,12 +148,12 @@ def read_links(
     """
     source = document.source
     statements = [
-        *_read_statements(document.lines, source, grammar),
+        *_read_links_in_lines(document.lines, source, grammar),
         *_read_tasklist_dependencies(source, grammar),
     ]
     if description and document.notes:
         statements = sorted(
-            (*statements, *_read_note_statements(document, grammar)),
+            (*statements, *_read_links_in_author_notes(document, grammar)),
             key=lambda statement: statement.start,
         )
     links = (statement for statement in statements if isinstance(statement, LinkStatement))
@@ -153,12 +161,15 @@ def read_links(
         statement for statement in statements if isinstance(statement, UnresolvedDependency)
     )
     return ParsedLinks(
-        _deduplicate_statements(_adjust_for_plan(links, outline) if outline else links), unresolved
+        _deduplicate_statements(
+            _discount_statements_of_plan_entries(links, outline) if outline else links
+        ),
+        unresolved,
     )
 
 
-def _adjust_for_plan(
-    statements: Iterator[LinkStatement], outline: Outline
+def _discount_statements_of_plan_entries(
+    statements: Iterator[LinkStatement], outline: PlanOutline
 ) -> Iterator[LinkStatement]:
     """Downgrade or drop what a plan's entries say about their own work, since that is not a statement about
     the plan.
@@ -167,30 +178,32 @@ def _adjust_for_plan(
     aside_starts = {mention.start for mention in outline.aside}
     for statement in statements:
         if statement.mention.start in aside_starts:
-            yield _build_plain_mention(statement.mention)
+            yield _build_mention_only_link(statement.mention)
         elif statement.mention.start not in number_starts:
             yield statement
-    yield from map(_build_plain_mention, outline.fenced)
+    yield from map(_build_mention_only_link, outline.fenced)
 
 
-def _build_plain_mention(mention: Mention) -> LinkStatement:
+def _build_mention_only_link(mention: ItemMention) -> LinkStatement:
     """Return the statement for an item that is only mentioned, which has the relation ``RELATES``."""
     end = min(mention.end, mention.start + MAX_EVIDENCE_CHARS)
     return LinkStatement(Relation.RELATES, False, mention, mention.start, end)
 
 
-def apply_closing_keywords(statements: Sequence[LinkStatement]) -> tuple[LinkStatement, ...]:
+def apply_github_closing_keywords(statements: Sequence[LinkStatement]) -> tuple[LinkStatement, ...]:
     """Reinterpret ``statements`` as GitHub reads a pull request's description: a keyword closes only the item
     right after it.
 
     A dependency remains a dependency, as in ``Depends on the fix #5``.
     """
     return _deduplicate_statements(
-        adjusted for statement in statements for adjusted in _apply_closing_keyword(statement)
+        adjusted
+        for statement in statements
+        for adjusted in _apply_github_closing_keyword(statement)
     )
 
 
-def _apply_closing_keyword(statement: LinkStatement) -> Iterator[LinkStatement]:
+def _apply_github_closing_keyword(statement: LinkStatement) -> Iterator[LinkStatement]:
     """Yield the statements that ``statement`` becomes in the description of a pull request."""
     if statement.keyword or statement.listed:
         relation = Relation.CLOSES if statement.keyword else Relation.RELATES
@@ -232,14 +245,14 @@ def _rank_certainty(statement: LinkStatement) -> int:
     return 2 if statement.relation is not Relation.RELATES else int(statement.guess is not None)
 
 
-def _read_note_statements(
-    document: Document, grammar: Grammar
+def _read_links_in_author_notes(
+    document: MarkdownDocument, grammar: GrammarSettings
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield the statements in the document's notes, except plain mentions and closing statements.
 
     A note may still be somebody else's words, so it closes nothing.
     """
-    for statement in _read_statements(document.notes, document.source, grammar):
+    for statement in _read_links_in_lines(document.notes, document.source, grammar):
         if isinstance(statement, UnresolvedDependency) or statement.relation not in (
             Relation.RELATES,
             Relation.CLOSES,
@@ -248,15 +261,15 @@ def _read_note_statements(
 
 
 def _read_tasklist_dependencies(
-    source: str, grammar: Grammar
+    source: str, grammar: GrammarSettings
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield the dependencies that ``[tasklist]`` blocks state. Their other entries are left to the reader of plans."""
-    unfenced_source, blocks = unfence_tasklists(source)
+    unfenced_source, blocks = blank_out_tasklist_fences(source)
     lines = parse_markdown(unfenced_source).lines if blocks else ()
     starts = [line.start for line in lines]
     for start, end in blocks:
         block_lines = lines[bisect_left(starts, start) : bisect_left(starts, end)]
-        for statement in _read_statements(block_lines, unfenced_source, grammar):
+        for statement in _read_links_in_lines(block_lines, unfenced_source, grammar):
             if (
                 isinstance(statement, UnresolvedDependency)
                 or statement.relation is Relation.DEPENDS_ON
@@ -264,44 +277,51 @@ def _read_tasklist_dependencies(
                 yield statement
 
 
-def _read_statements(
-    lines: Sequence[Line], source: str, grammar: Grammar
+def _read_links_in_lines(
+    lines: Sequence[VisibleLine], source: str, grammar: GrammarSettings
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield the links and the unresolved dependencies that ``lines`` state."""
     label_tracker = ListLabelTracker(grammar)
-    for is_table, adjacent_lines in groupby(lines, lambda line: line.block is Block.CELL):
-        parsed_lines = [group_line_items(line, source, grammar) for line in adjacent_lines]
+    for is_table, adjacent_lines in groupby(lines, lambda line: line.block is BlockKind.CELL):
+        parsed_lines = [
+            tokenize_line_and_group_items(line, source, grammar) for line in adjacent_lines
+        ]
         if is_table:
-            yield from _read_table_statements(
+            yield from _read_links_in_tables(
                 parsed_lines, source, grammar, label_tracker.get_current_label()
             )
             continue
         parsed_lines = join_wrapped_lines(parsed_lines, source, grammar)
-        stack_statements = find_stack_statements(parsed_lines, source)
-        entry_labels = dict(find_entry_trailers(parsed_lines, source, grammar))
+        stack_statements = find_dependencies_in_pull_stacks(parsed_lines, source)
+        entry_labels = dict(find_trailers_with_value_below_label(parsed_lines, source, grammar))
         for parsed_line in parsed_lines:
             list_label = label_tracker.advance_to_line(parsed_line, source)
             if parsed_line.line.start in stack_statements:
                 for index, group in enumerate(parsed_line.groups):
                     stack_relation = None if index else stack_statements[parsed_line.line.start]
-                    yield from _read_group_statements(
-                        parsed_line.line, group, GroupStatement(stack_relation)
+                    yield from _build_links_for_item_group(
+                        parsed_line.line, group, ItemGroupRelation(stack_relation)
                     )
             else:
                 labels = find_line_trailers(parsed_line.line, parsed_line.groups, source, grammar)
                 if not labels and parsed_line.line.start in entry_labels:
                     labels = [entry_labels[parsed_line.line.start]]
-                yield from _read_line_statements(parsed_line, labels, list_label, source, grammar)
+                yield from _read_links_in_one_line(parsed_line, labels, list_label, source, grammar)
 
 
-def _read_table_statements(
-    parsed_cells: Sequence[GroupedLine], source: str, grammar: Grammar, list_label: ListLabel | None
+def _read_links_in_tables(
+    parsed_cells: Sequence[LineWithItemGroups],
+    source: str,
+    grammar: GrammarSettings,
+    list_label: ListLabelMeaning | None,
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield the links and the unresolved dependencies that the cells of adjacent tables state."""
     cell_by_start = {parsed_cell.line.start: parsed_cell for parsed_cell in parsed_cells}
     labels_by_start = {
         row[1].start: [
-            *find_row_trailers(row[0], row[1], cell_by_start[row[1].start].groups, grammar)
+            *find_trailers_in_label_and_value_cells(
+                row[0], row[1], cell_by_start[row[1].start].groups, grammar
+            )
         ]
         for table in group_cells_into_tables(
             [parsed_cell.line for parsed_cell in parsed_cells], source
@@ -310,41 +330,43 @@ def _read_table_statements(
         if len(row) == 2 and (row is not table[0] or cell_by_start[row[1].start].groups)
         if row is table[0] or len(table[0]) <= 2
     }
-    cells = [Cell(parsed_cell.line, parsed_cell.words) for parsed_cell in parsed_cells]
+    cells = [TokenizedCell(parsed_cell.line, parsed_cell.words) for parsed_cell in parsed_cells]
     label_relation = list_label.word if list_label else None
     notes = {
         cell_note.cell.line.start: cell_note
-        for cell_note in parse_table_statements(cells, source, grammar, label_relation)
+        for cell_note in parse_relations_of_table_cells(cells, source, grammar, label_relation)
     }
     for start, parsed_cell in cell_by_start.items():
         note = notes.get(start)
         labels = labels_by_start.get(start, [])
         if note is None or not note.others:
-            context = ListLabel(note.word, vague=True) if note and note.word else None
-            context = ListLabel(None) if note and note.unclear else context
-            yield from _read_line_statements(parsed_cell, labels, context, source, grammar)
+            context = ListLabelMeaning(note.word, vague=True) if note and note.word else None
+            context = ListLabelMeaning(None) if note and note.unclear else context
+            yield from _read_links_in_one_line(parsed_cell, labels, context, source, grammar)
         else:
             for group in parsed_cell.groups:
-                yield from _read_group_statements(parsed_cell.line, group, GroupStatement(None))
+                yield from _build_links_for_item_group(
+                    parsed_cell.line, group, ItemGroupRelation(None)
+                )
 
 
-def _read_line_statements(
-    parsed_line: GroupedLine,
-    labels: Sequence[Trailer],
-    list_label: ListLabel | None,
+def _read_links_in_one_line(
+    parsed_line: LineWithItemGroups,
+    labels: Sequence[DependencyTrailer],
+    list_label: ListLabelMeaning | None,
     source: str,
-    grammar: Grammar,
+    grammar: GrammarSettings,
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield the links that one line states, and an unresolved dependency for each label whose value names no item."""
     if parsed_line.groups:
         statements = pull_statements = [
-            *parse_group_statements(parsed_line, labels, list_label, source, grammar)
+            *parse_relation_for_each_item_group(parsed_line, labels, list_label, source, grammar)
         ]
         is_task = (
             list_label is not None and parsed_line.line.depth > 0
         )  # "TODO:" above "- fix gear#5"
         has_keyword_before_alias = not is_task and any(
-            has_keyword_before_short_name(parsed_line.line.text, group)
+            has_closing_keyword_before_repository_alias(parsed_line.line.text, group)
             for group in parsed_line.groups
         )
         if (
@@ -352,13 +374,15 @@ def _read_line_statements(
             and (normalized_line := normalize_closing_keywords(parsed_line)) != parsed_line
         ):
             pull_statements = [
-                *parse_group_statements(normalized_line, labels, list_label, source, grammar)
+                *parse_relation_for_each_item_group(
+                    normalized_line, labels, list_label, source, grammar
+                )
             ]
         for group, statement, pull_statement in zip(
             parsed_line.groups, statements, pull_statements, strict=True
         ):
-            yield from _read_group_statements(
-                parsed_line.line, group, statement, closes=pull_statement.is_sure_closing
+            yield from _build_links_for_item_group(
+                parsed_line.line, group, statement, closes=pull_statement.certainly_closes_items
             )
     if not labels or (list_label is not None and list_label.word is None):
         return
@@ -367,18 +391,22 @@ def _read_line_statements(
         has_no_items = bisect_left(begins, label.begin) == bisect_left(begins, label.end)
         if has_no_items and not label.none and not label.inverse:
             number = f"#{parsed_line.line.text[label.begin : label.end]}"
-            likely_reference = number if parse_reference(number, 0, grammar) else None
+            likely_reference = number if parse_single_item_reference(number, 0, grammar) else None
             start, end = parsed_line.line.to_source_span(label.begin, label.end)
             if likely_reference or not (
                 label.vague
                 or follows_empty_checkbox(parsed_line, source)
-                or is_none_in_inline_code(source[start:end])
+                or is_inline_code_saying_no_dependency(source[start:end])
             ):
                 yield UnresolvedDependency(start, end, shaped=False, meant=likely_reference)
 
 
-def _read_group_statements(
-    line: Line, group: ItemGroup, statement: GroupStatement, *, closes: bool = False
+def _build_links_for_item_group(
+    line: VisibleLine,
+    group: ItemReferenceGroup,
+    statement: ItemGroupRelation,
+    *,
+    closes: bool = False,
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield a link or an unresolved dependency for the members of one list of items, such as ``#3, #4 and #5``.
 
@@ -401,25 +429,25 @@ def _read_group_statements(
     closing = (
         group.names
         and has_closing_keyword(line.text, group)
-        and (closes or not has_keyword_before_short_name(line.text, group))
+        and (closes or not has_closing_keyword_before_repository_alias(line.text, group))
     )
     for index, member in enumerate(group.members):
-        if isinstance(member, LineMention):
+        if isinstance(member, MentionInLine):
             link = _build_link_statement(
-                line, member, statement.get_member_statement(member), alternatives_id
+                line, member, statement.get_relation_for_member(member), alternatives_id
             )
             yield replace(link, keyword=not index, listed=index > 0) if closing else link
         elif is_dependency and member.likeness >= statement.least:
             yield UnresolvedDependency(*member.span, meant=member.meant, either=alternatives_id)
-        elif statement.waiting and member.likeness is Likeness.ITEM:
+        elif statement.waiting and member.likeness is ReferenceLikeness.ITEM:
             yield UnresolvedDependency(*member.span, meant=member.meant, inverse=True)
         elif member.mention is not None:
-            yield _build_plain_mention(member.mention)
+            yield _build_mention_only_link(member.mention)
 
 
 def _build_link_statement(
-    line: Line,
-    line_mention: LineMention,
+    line: VisibleLine,
+    line_mention: MentionInLine,
     stated_relation: StatedRelation | None,
     alternatives_id: int,
 ) -> LinkStatement:
@@ -428,7 +456,7 @@ def _build_link_statement(
     """
     mention = line_mention.mention
     if stated_relation is None:
-        return _build_plain_mention(mention)
+        return _build_mention_only_link(mention)
     start = mention.start
     word = stated_relation.word
     if stated_relation.begin < line_mention.begin:

@@ -10,12 +10,12 @@ from dataclasses import dataclass, field
 
 from bot import frozen
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.document import Line
-from bot.text.relations import Grammar
+from bot.text.markdown.document import VisibleLine
+from bot.text.relations import GrammarSettings
 
 
 @dataclass(frozen=True, slots=True)
-class Mention:
+class ItemMention:
     """A reference to an item as it was written. Its position does not affect equality."""
 
     owner: str | None
@@ -33,17 +33,17 @@ class Mention:
 
 
 @frozen.dataclass(frozen=True, slots=True)
-class LineMention:
+class MentionInLine:
     """A mention together with its position ``line.text[begin:end]`` in the visible text of its line."""
 
-    mention: Mention
+    mention: ItemMention
     begin: int
     end: int
 
 
 @frozen.dataclass(frozen=True, slots=True)
-class _RawMention:
-    """The parts of a :class:`Mention` before its position in the source is known. It is much quicker to create."""
+class _MentionWithoutSourceSpan:
+    """The parts of an :class:`ItemMention` before its position in the source is known. It is much quicker to create."""
 
     owner: str | None
     repo: str | None
@@ -107,28 +107,30 @@ def count_possible_mentions(source: str) -> int:
     return len(_MENTION_HINT.findall(source))
 
 
-def find_line_mentions(line: Line, source: str, grammar: Grammar) -> list[LineMention]:
+def find_line_mentions(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> list[MentionInLine]:
     """Return the mentions of one line in the order of the text. A link comes before the words of its label."""
     if not line.anchors:
-        return [*_find_text_mentions(line, source, grammar)]
-    link_mentions = list(_find_link_mentions(line, grammar))
-    text_mentions: list[LineMention] = []
+        return [*_find_mentions_in_visible_text(line, source, grammar)]
+    link_mentions = list(_find_mentions_in_link_urls(line, grammar))
+    text_mentions: list[MentionInLine] = []
     link_index = 0
-    for text_mention in _find_text_mentions(line, source, grammar):
+    for text_mention in _find_mentions_in_visible_text(line, source, grammar):
         while (
             link_index < len(link_mentions) and link_mentions[link_index].end <= text_mention.begin
         ):
             link_index += 1
         link = link_mentions[link_index] if link_index < len(link_mentions) else None
         repeats_link = (
-            link and link.begin < text_mention.end and _has_same_number(link, text_mention)
+            link and link.begin < text_mention.end and _has_same_item_number(link, text_mention)
         )
-        if not repeats_link and not _is_inside_link(line, text_mention):
+        if not repeats_link and not _is_inside_link_label(line, text_mention):
             text_mentions.append(text_mention)
     return sorted([*link_mentions, *text_mentions], key=lambda line_mention: line_mention.begin)
 
 
-def _is_inside_link(line: Line, text_mention: LineMention) -> bool:
+def _is_inside_link_label(line: VisibleLine, text_mention: MentionInLine) -> bool:
     """Return whether ``text_mention`` is inside the label of a link. A link mentions only its target."""
     return any(
         anchor.first <= text_mention.begin and text_mention.end <= anchor.last
@@ -136,7 +138,9 @@ def _is_inside_link(line: Line, text_mention: LineMention) -> bool:
     )
 
 
-def parse_reference(words: str, start: int, grammar: Grammar) -> Mention | None:
+def parse_single_item_reference(
+    words: str, start: int, grammar: GrammarSettings
+) -> ItemMention | None:
     """Parse ``words`` as exactly one mention, or return None if they are anything else.
 
     ``start`` is the offset of the words in the source.
@@ -148,7 +152,7 @@ def parse_reference(words: str, start: int, grammar: Grammar) -> Mention | None:
     return _build_mention(raw_mention, start, start + len(words))
 
 
-def _has_same_number(link: LineMention, text_mention: LineMention) -> bool:
+def _has_same_item_number(link: MentionInLine, text_mention: MentionInLine) -> bool:
     """Return whether a link's label has the number of the link's target, and so mentions the same item.
 
     An example is ``[WAZAA #29](https://…/issues/29)``.
@@ -156,17 +160,21 @@ def _has_same_number(link: LineMention, text_mention: LineMention) -> bool:
     return link.mention.number == text_mention.mention.number
 
 
-def _find_link_mentions(line: Line, grammar: Grammar) -> Iterator[LineMention]:
+def _find_mentions_in_link_urls(
+    line: VisibleLine, grammar: GrammarSettings
+) -> Iterator[MentionInLine]:
     """Yield a mention for each link of ``line`` that points to an item and has a visible label."""
     for anchor in line.anchors:
         item = _parse_item_url(anchor.href, 0, grammar)
         if item is not None and line.text[anchor.first : anchor.last].strip():
-            yield LineMention(
+            yield MentionInLine(
                 _build_mention(item, anchor.start, anchor.end), anchor.first, anchor.last
             )
 
 
-def _find_text_mentions(line: Line, source: str, grammar: Grammar) -> Iterator[LineMention]:
+def _find_mentions_in_visible_text(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> Iterator[MentionInLine]:
     """Yield the mentions that are written in the visible text of ``line``, such as ``api#3`` or a bare URL."""
     if not _MENTION_HINT.search(line.text):
         return
@@ -176,13 +184,15 @@ def _find_text_mentions(line: Line, source: str, grammar: Grammar) -> Iterator[L
             continue
         inline_code = line.read_inline_code(match.start(), source) if match["code"] else None
         raw_mention = _parse_mention_match(match, grammar, inline_code)
-        if raw_mention is not None and _is_free_of_markup(line, match, raw_mention):
-            raw_mention = _attach_alias_before_kind(line, source, grammar, raw_mention)
+        if raw_mention is not None and _is_mention_uninterrupted_by_markup(
+            line, match, raw_mention
+        ):
+            raw_mention = _infer_repository_from_preceding_words(line, source, grammar, raw_mention)
             if line.repository and raw_mention.repo is None:
                 owner, _, repo = line.repository.rpartition("/")
                 raw_mention = frozen.replace(raw_mention, owner=owner or None, repo=repo)
             previous_end = raw_mention.end
-            yield LineMention(
+            yield MentionInLine(
                 _build_mention(
                     raw_mention, *line.to_source_span(raw_mention.begin, raw_mention.end)
                 ),
@@ -191,9 +201,9 @@ def _find_text_mentions(line: Line, source: str, grammar: Grammar) -> Iterator[L
             )
 
 
-def _attach_alias_before_kind(
-    line: Line, source: str, grammar: Grammar, raw_mention: _RawMention
-) -> _RawMention:
+def _infer_repository_from_preceding_words(
+    line: VisibleLine, source: str, grammar: GrammarSettings, raw_mention: _MentionWithoutSourceSpan
+) -> _MentionWithoutSourceSpan:
     """Give a bare number the repository that is named before the kind of item: ``WAZAA Master Issue #29`` is
     in WAZAA.
     """
@@ -212,7 +222,9 @@ def _attach_alias_before_kind(
     return frozen.replace(raw_mention, repo=name, begin=match.start())
 
 
-def _is_free_of_markup(line: Line, match: re.Match[str], raw_mention: _RawMention) -> bool:
+def _is_mention_uninterrupted_by_markup(
+    line: VisibleLine, match: re.Match[str], raw_mention: _MentionWithoutSourceSpan
+) -> bool:
     """Return whether no markup interrupts the mention's name, number or URL. ``octo/_x_#1`` does not name octo/x."""
     if len(line.pieces) == 1:
         return True
@@ -227,8 +239,8 @@ def _is_free_of_markup(line: Line, match: re.Match[str], raw_mention: _RawMentio
 
 
 def _parse_mention_match(
-    match: re.Match[str], grammar: Grammar, inline_code: str | None
-) -> _RawMention | None:
+    match: re.Match[str], grammar: GrammarSettings, inline_code: str | None
+) -> _MentionWithoutSourceSpan | None:
     """Return the item that one match of ``_MENTION`` names, or None. The offsets are those of the matched text."""
     begin, end = match.span()
     if match["url"]:
@@ -247,16 +259,20 @@ def _parse_mention_match(
             return None
         begin = match.end() - len(str(number)) - 1
         owner = repo = None
-    return _RawMention(owner, repo, number, begin, end)
+    return _MentionWithoutSourceSpan(owner, repo, number, begin, end)
 
 
-def _parse_item_url(url: str, begin: int, grammar: Grammar) -> _RawMention | None:
+def _parse_item_url(
+    url: str, begin: int, grammar: GrammarSettings
+) -> _MentionWithoutSourceSpan | None:
     """Return the issue or pull request that ``url`` points to, or None if it is no such URL on a known host."""
     match = _ITEM_URL.match(url)
     if match is None or match["host"].lower().removeprefix("redirect.") not in grammar.hosts:
         return None
-    return _RawMention(match["owner"], match["repo"], int(match["number"]), begin, begin + len(url))
+    return _MentionWithoutSourceSpan(
+        match["owner"], match["repo"], int(match["number"]), begin, begin + len(url)
+    )
 
 
-def _build_mention(raw_mention: _RawMention, start: int, end: int) -> Mention:
-    return Mention(raw_mention.owner, raw_mention.repo, raw_mention.number, start, end)
+def _build_mention(raw_mention: _MentionWithoutSourceSpan, start: int, end: int) -> ItemMention:
+    return ItemMention(raw_mention.owner, raw_mention.repo, raw_mention.number, start, end)

@@ -1,7 +1,7 @@
 """Extracts the outline of a plan: its headings, the entries of its lists and tables, and other lines that
 mention items.
 
-It uses the lines of a :class:`Document`, so code, quotes and comments are left out, and the limits of
+It uses the lines of a :class:`MarkdownDocument`, so code, quotes and comments are left out, and the limits of
 ``reader`` apply. It never checks whether something is really done: a tick is a person's statement.
 docs/plans.md has the rules with examples.
 """
@@ -9,15 +9,19 @@ docs/plans.md has the rules with examples.
 import re
 
 from bot.text import headings
-from bot.text.entries import Entry, Outline
-from bot.text.markdown.document import Document
+from bot.text.entries import OutlineEntry, PlanOutline
+from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.mentions import count_possible_mentions
-from bot.text.order.reader import find_ordered_mentions, may_state_order, read_order
+from bot.text.order.reader import (
+    find_mentions_in_order_statements,
+    may_state_work_order,
+    read_stated_work_order,
+)
 from bot.text.plan.reader import OutlineReader
 from bot.text.plan.steps import may_have_steps
-from bot.text.relations import Grammar
-from bot.text.relations import build_grammar as plain_grammar
+from bot.text.relations import GrammarSettings
+from bot.text.relations import build_grammar_settings as plain_grammar
 
 _CHECKBOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
 _LIST_OR_TABLE_MARK = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
@@ -38,15 +42,15 @@ def may_list_work(source: str) -> bool:
     if count_possible_checkboxes(source) or may_have_steps(source[:MAX_SOURCE_CHARS]):
         return True
     if count_possible_mentions(source):
-        return bool(_LIST_OR_TABLE_MARK.search(source) or may_state_order(source))
+        return bool(_LIST_OR_TABLE_MARK.search(source) or may_state_work_order(source))
     return bool(_LIST_OR_TABLE_MARK.search(source)) and headings.may_have_work_heading(
         source[:MAX_SOURCE_CHARS]
     )
 
 
-def read_entries(
-    document: Document, grammar: Grammar, limit: int, *, awaited: bool = False
-) -> tuple[Entry, ...]:
+def read_outline_entries(
+    document: MarkdownDocument, grammar: GrammarSettings, limit: int, *, awaited: bool = False
+) -> tuple[OutlineEntry, ...]:
     """Return all entries of a text in order, with the words of each cut to ``limit`` code points.
 
     If ``awaited`` is set, the items that a line waits for or is part of count among its mentions.
@@ -58,16 +62,16 @@ def read_entry_texts(source: str, limit: int) -> dict[int, str]:
     """Return the words of each entry of ``source``, keyed by the entry's start offset."""
     return {
         entry.start: entry.words
-        for entry in read_entries(parse_markdown(source), plain_grammar(), limit)
+        for entry in read_outline_entries(parse_markdown(source), plain_grammar(), limit)
     }
 
 
-def read_outline(document: Document, grammar: Grammar) -> Outline:
+def read_outline(document: MarkdownDocument, grammar: GrammarSettings) -> PlanOutline:
     """Read the work, criteria and order of a plan, and what follows from them for the links of the text."""
     reader = OutlineReader(document, grammar, _MAX_ENTRY_CHARS, awaited=False)
     plan_outline = reader.run()
     plan_outline.criteria = [entry for entry in plan_outline.entries if entry.criterion]
     plan_outline.entries = [entry for entry in plan_outline.entries if entry.is_work]
-    plan_outline.order = read_order(reader.document, grammar, plan_outline)
-    plan_outline.aside += find_ordered_mentions(reader.document, grammar, plan_outline)
+    plan_outline.order = read_stated_work_order(reader.document, grammar, plan_outline)
+    plan_outline.aside += find_mentions_in_order_statements(reader.document, grammar, plan_outline)
     return plan_outline

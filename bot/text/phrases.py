@@ -8,23 +8,23 @@ from collections.abc import Iterator, Mapping
 from itertools import product
 from types import MappingProxyType
 
-from bot.text.relations import RelationWord
+from bot.text.relations import DirectedRelation
 from bot.vocabulary import Relation
 
 MAX_PHRASE_WORDS = 5
 """The maximum number of words in a phrase."""
 
-MEANS_DEPENDS_ON = RelationWord(Relation.DEPENDS_ON)
-MEANS_BLOCKS = RelationWord(Relation.DEPENDS_ON, inverse=True)
-MEANS_CLOSES = RelationWord(Relation.CLOSES)
-MEANS_PART_OF = RelationWord(Relation.PART_OF)
-MEANS_CONTAINS = RelationWord(Relation.PART_OF, inverse=True)
+MEANS_DEPENDS_ON = DirectedRelation(Relation.DEPENDS_ON)
+MEANS_BLOCKS = DirectedRelation(Relation.DEPENDS_ON, inverse=True)
+MEANS_CLOSES = DirectedRelation(Relation.CLOSES)
+MEANS_PART_OF = DirectedRelation(Relation.PART_OF)
+MEANS_CONTAINS = DirectedRelation(Relation.PART_OF, inverse=True)
 
 PhraseRows = tuple[tuple[Relation, bool, str], ...]
 """The rows of a table of phrases. Each has a relation, whether it is inverted, and comma-separated patterns."""
 
 
-def _expand_patterns(phrases: str) -> Iterator[str]:
+def _expand_phrase_patterns(phrases: str) -> Iterator[str]:
     """Yield every phrase that matches one of the comma-separated patterns."""
     for phrase in phrases.split(","):
         choices = [
@@ -35,13 +35,13 @@ def _expand_patterns(phrases: str) -> Iterator[str]:
             yield " ".join(filter(None, words))
 
 
-def _build_phrase_table(rows: PhraseRows) -> Mapping[str, RelationWord]:
+def _build_phrase_table(rows: PhraseRows) -> Mapping[str, DirectedRelation]:
     """Return a read-only mapping from every phrase in ``rows`` to the relation that it states."""
     return MappingProxyType(
         {
-            phrase: RelationWord(relation, inverse)
+            phrase: DirectedRelation(relation, inverse)
             for relation, inverse, phrases in rows
-            for phrase in _expand_patterns(phrases)
+            for phrase in _expand_phrase_patterns(phrases)
         }
     )
 
@@ -214,7 +214,7 @@ RELATION_LABELS = _build_phrase_table(
 """The words that state a relation only as a label: before a colon, above a list or in a table, as in ``Parent: #3``."""
 
 VAGUE_LABELS = frozenset(
-    _expand_patterns(
+    _expand_phrase_patterns(
         """
         dependencies|dependency|deps|dep|dependances|dependance, prerequisites|prerequisite|prereqs|prereq,
         prerequis|prealable|prealables, builds|built|based on top? of?, wait|need|pending|attends|attendre|require
@@ -224,7 +224,7 @@ VAGUE_LABELS = frozenset(
 """Labels that are often followed by packages, sources or plain prose. After them, only references to items count."""
 
 CREDIT_PHRASES = frozenset(
-    _expand_patterns(
+    _expand_phrase_patterns(
         """
         builds|built|based|rebased on|upon|onto top? of?, build on top of, based|built off of?,
         basee|base sur, on top of,
@@ -238,7 +238,7 @@ Before a link with a label of other words, they refer to those words, as in ``ba
 """
 
 AMBIGUOUS_PHRASES = CREDIT_PHRASES | frozenset(
-    _expand_patterns(
+    _expand_phrase_patterns(
         """
         wait for|on|until|till?, need|needing|require|requiring, depending on|upon, unblocking, done|do after,
         closed|fixed|resolved|solved by|in|via|with, implemented by|in,

@@ -49,11 +49,11 @@ def sanitize_quotation(words: str) -> str:
     cannot end the quotation. It must still be escaped when it is rendered. The function is idempotent.
     """
     line = to_plain_line(words, 10_000).translate(_SAFE_REPLACEMENTS)
-    while (stripped := _strip_urls_and_calls(line)) != line:
+    while (stripped := _defuse_urls_mentions_and_commands(line)) != line:
         line = stripped  # A removal may have joined two parts into a new command, mention or URL.
     return to_plain_line(_LINK_SYNTAX_JOINT.sub(" ", line), MAX_QUOTATION_CHARS)
 
 
-def _strip_urls_and_calls(line: str) -> str:
+def _defuse_urls_mentions_and_commands(line: str) -> str:
     """Replace URLs with an ellipsis, and remove the ``@`` of mentions and the ``/`` of commands."""
     return _COMMAND_OR_MENTION_SIGN.sub("", _URL.sub("…", unicodedata.normalize("NFC", line)))

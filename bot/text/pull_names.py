@@ -4,8 +4,8 @@ import re
 
 from bot.text.links import LinkStatement, read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import Mention, count_possible_mentions
-from bot.text.relations import Grammar
+from bot.text.mentions import ItemMention, count_possible_mentions
+from bot.text.relations import GrammarSettings
 from bot.vocabulary import Relation
 
 MAX_TITLE_CHARS = 256
@@ -54,12 +54,12 @@ _NON_ISSUE_NUMBER_PREFIX = re.compile(
 """Matches the words after which a number in the name of a branch is not the number of its issue."""
 
 
-def may_name_issue(title: str) -> bool:
+def may_title_name_issue(title: str) -> bool:
     """Return whether :func:`find_issues_in_title` may find anything. This quick check does not parse the Markdown."""
     return bool(count_possible_mentions(title) or _ISSUE_PREFIX_WITHOUT_HASH.match(title))
 
 
-def find_issues_in_title(title: str, grammar: Grammar) -> tuple[Mention, ...]:
+def find_issues_in_title(title: str, grammar: GrammarSettings) -> tuple[ItemMention, ...]:
     """Return the items that ``title`` names, except those that it only cites, as in "follow-up to #3"."""
     # The padding keeps the offsets of the title.
     title = _ISSUE_PREFIX_WITHOUT_HASH.sub(
@@ -67,7 +67,7 @@ def find_issues_in_title(title: str, grammar: Grammar) -> tuple[Mention, ...]:
     )
     if not count_possible_mentions(title) or _REVERT_PREFIX.match(title):
         return ()
-    claimed: list[Mention] = []
+    claimed: list[ItemMention] = []
     previous_end = 0
     is_cited = False
     for statement in read_links(parse_markdown(title), grammar).claims:
@@ -80,14 +80,14 @@ def find_issues_in_title(title: str, grammar: Grammar) -> tuple[Mention, ...]:
         previous_end = mention.end
         if (
             not is_cited
-            and _may_mean_work(statement)
+            and _may_mean_pull_works_on_item(statement)
             and not _CITATION_AFTER_MENTION.match(title, mention.end)
         ):
             claimed.append(mention)
     return tuple(claimed)
 
 
-def _may_mean_work(statement: LinkStatement) -> bool:
+def _may_mean_pull_works_on_item(statement: LinkStatement) -> bool:
     """Return whether the statement's relation, or its guess, may mean that the pull request works on the item."""
     meaning = statement.guess or statement
     return meaning.relation in _WORK_RELATIONS and not meaning.inverse

@@ -1,6 +1,7 @@
 """Holds the table of English and French words that state a relation. Longer wordings are in ``phrases``.
 
-A policy can extend the table (see :func:`build_grammar`). Its keys are normalized by :func:`normalize_words`.
+A policy can extend the table (see :func:`build_grammar_settings`). Its keys are normalized by
+:func:`normalize_words`.
 """
 
 import re
@@ -14,7 +15,7 @@ from bot.vocabulary import Relation
 
 
 @dataclass(frozen=True, slots=True)
-class RelationWord:
+class DirectedRelation:
     """The meaning of a word such as "blocks": a relation and its direction."""
 
     relation: Relation
@@ -23,10 +24,10 @@ class RelationWord:
 
 
 @dataclass(frozen=True, slots=True)
-class Grammar:
+class GrammarSettings:
     """The settings that affect how a text is parsed: relation words, repository aliases, hosts and the App's name."""
 
-    words: Mapping[str, RelationWord]
+    words: Mapping[str, DirectedRelation]
     """The meaning of each relation word, keyed by the normalized word."""
     aliases: Container[str]
     """The short names of repositories, case-folded. There may be thousands, so they are only looked up one by one."""
@@ -91,28 +92,28 @@ def strip_accents(text: str) -> str:
 
 
 @cache
-def get_default_relation_words() -> Mapping[str, RelationWord]:
+def get_default_relation_words() -> Mapping[str, DirectedRelation]:
     """Return the meanings of the words in ``RELATION_WORDS``, keyed by the normalized word."""
     return MappingProxyType(
         {
-            normalize_words(word): RelationWord(relation, inverse)
+            normalize_words(word): DirectedRelation(relation, inverse)
             for relation, inverse, words in RELATION_WORDS
             for word in words.split(",")
         }
     )
 
 
-def build_grammar(
-    words: Mapping[str, RelationWord] = MappingProxyType({}),
+def build_grammar_settings(
+    words: Mapping[str, DirectedRelation] = MappingProxyType({}),
     aliases: Iterable[str] = (),
     hosts: Iterable[str] = ("github.com",),
     slug: str = "ecos",
-) -> Grammar:
+) -> GrammarSettings:
     """Build a grammar from the default relation words plus ``words``, normalizing every name as
-    :class:`Grammar` requires.
+    :class:`GrammarSettings` requires.
     """
     extra_words = {normalize_words(word): meaning for word, meaning in words.items()}
-    return Grammar(
+    return GrammarSettings(
         MappingProxyType({**get_default_relation_words(), **extra_words})
         if extra_words
         else get_default_relation_words(),
@@ -122,13 +123,13 @@ def build_grammar(
     )
 
 
-def list_canonical_words() -> tuple[str, ...]:
+def list_canonical_relation_words() -> tuple[str, ...]:
     """Return the relation words that commands accept: one for each relation and one for its inverse."""
     rows = dict.fromkeys((relation, inverse) for relation, inverse, _ in RELATION_WORDS)
-    return tuple(get_canonical_word(*row) for row in rows)
+    return tuple(get_canonical_relation_word(*row) for row in rows)
 
 
-def get_canonical_word(relation: Relation, inverse: bool) -> str:
+def get_canonical_relation_word(relation: Relation, inverse: bool) -> str:
     """Return the canonical word for a relation and direction, with hyphens, such as ``needed-by``."""
     for row_relation, row_inverse, words in RELATION_WORDS:
         if (row_relation, row_inverse) == (relation, inverse):

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from enum import Enum
 from itertools import pairwise
 
-from bot.text.markdown.document import Line
-from bot.text.mentions import LineMention, Mention, find_line_mentions
+from bot.text.markdown.document import VisibleLine
+from bot.text.mentions import ItemMention, MentionInLine, find_line_mentions
 from bot.text.phrases import MAX_PHRASE_WORDS, RELATION_LABELS, RELATION_PHRASES
-from bot.text.relations import MAX_RELATION_WORD_CHARS, Grammar, normalize_words
+from bot.text.relations import MAX_RELATION_WORD_CHARS, GrammarSettings, normalize_words
 from bot.vocabulary import Relation
 
 
@@ -81,14 +81,16 @@ _OPTIONAL_SELF_REFERENCE = re.compile(
 
 _NON_WORK_RELATIONS = (Relation.USES, Relation.INTEGRATES, Relation.FEEDS)
 
-MentionWithRole = tuple[Mention, MentionRole]
+MentionWithRole = tuple[ItemMention, MentionRole]
 
 
-def find_mention_roles(line: Line, source: str, grammar: Grammar) -> Iterator[MentionWithRole]:
+def find_mention_roles(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> Iterator[MentionWithRole]:
     """Yield each mention of ``line`` with its role. The mentions of one list, such as ``#3 and #4``, have the
     same role.
     """
-    for group in _group_mentions(line, source, grammar):
+    for group in _group_adjacent_mentions(line, source, grammar):
         role = classify_mention_role(line.text, group[0].begin, group[-1].end, grammar)
         for line_mention in group:
             mention = line_mention.mention
@@ -98,11 +100,13 @@ def find_mention_roles(line: Line, source: str, grammar: Grammar) -> Iterator[Me
             yield mention, MentionRole.CITED if is_comment_url else role
 
 
-def find_alternatives(line: Line, source: str, grammar: Grammar) -> Iterator[tuple[Mention, ...]]:
+def find_either_or_dependencies(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> Iterator[tuple[ItemMention, ...]]:
     """Yield each group of dependencies of which ``line`` needs only one, as in ``(requires #2 or #3)``."""
     if not _OR.search(line.text):
         return
-    for group in _group_mentions(line, source, grammar):
+    for group in _group_adjacent_mentions(line, source, grammar):
         separators = " ".join(line.text[left.end : right.begin] for left, right in pairwise(group))
         role = classify_mention_role(line.text, group[0].begin, group[-1].end, grammar)
         if role is MentionRole.REQUIRED and is_joined_by_or(separators):
@@ -114,28 +118,32 @@ def is_joined_by_or(words: str) -> bool:
     return bool(_OR.search(words)) and not _AND.search(words)
 
 
-def is_relation_statement(line: Line, source: str, grammar: Grammar) -> bool:
+def starts_with_relation_phrase(line: VisibleLine, source: str, grammar: GrammarSettings) -> bool:
     """Return whether ``line`` begins like ``Blocked by #3`` or ``Part of #3``, and so names no work of its own."""
     first_mentions = find_line_mentions(line, source, grammar)[:1]
     words = _list_preceding_words(line.text, first_mentions[0].begin) if first_mentions else []
-    relation_match = _match_trailing_relation(words, grammar)
+    relation_match = _match_final_dependency_or_parent_phrase(words, grammar)
     if relation_match is None:
-        return bool(first_mentions) and _follows_non_work_label(
+        return bool(first_mentions) and _follows_uses_integrates_or_feeds_label(
             line.text, first_mentions[0].begin, grammar
         )
     return bool(_OPTIONAL_SELF_REFERENCE.fullmatch(" ".join(words[: -relation_match[1]])))
 
 
-def _follows_non_work_label(text: str, begin: int, grammar: Grammar) -> bool:
+def _follows_uses_integrates_or_feeds_label(
+    text: str, begin: int, grammar: GrammarSettings
+) -> bool:
     """Return whether all of ``text`` before ``begin`` is a label such as ``Uses:``, which introduces no work."""
     label, colon, rest = text[: min(begin, MAX_RELATION_WORD_CHARS)].partition(":")
     meaning = grammar.words.get(normalize_words(label)) if colon and not rest.strip() else None
     return meaning is not None and meaning.relation in _NON_WORK_RELATIONS
 
 
-def _group_mentions(line: Line, source: str, grammar: Grammar) -> list[list[LineMention]]:
+def _group_adjacent_mentions(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> list[list[MentionInLine]]:
     """Split the mentions of ``line`` into lists, such as ``#3, #4 and #5``."""
-    groups: list[list[LineMention]] = []
+    groups: list[list[MentionInLine]] = []
     for line_mention in find_line_mentions(line, source, grammar):
         end = groups[-1][-1].end if groups else 0
         if groups and MENTION_SEPARATOR.fullmatch(line.text, end, max(end, line_mention.begin)):
@@ -145,7 +153,7 @@ def _group_mentions(line: Line, source: str, grammar: Grammar) -> list[list[Line
     return groups
 
 
-def classify_mention_role(text: str, begin: int, end: int, grammar: Grammar) -> MentionRole:
+def classify_mention_role(text: str, begin: int, end: int, grammar: GrammarSettings) -> MentionRole:
     """Return the role of the mention, or list of mentions, at ``text[begin:end]``, judging by the words around it."""
     before = text[max(0, begin - MAX_RELATION_WORD_CHARS) : begin]
     after = text[end : end + MAX_RELATION_WORD_CHARS]
@@ -153,7 +161,7 @@ def classify_mention_role(text: str, begin: int, end: int, grammar: Grammar) -> 
         role := _infer_role_from_preceding_words(_list_preceding_words(text, begin), grammar)
     ) is not None:
         return role
-    if _follows_non_work_label(text, begin, grammar):
+    if _follows_uses_integrates_or_feeds_label(text, begin, grammar):
         return MentionRole.NOT_MEANT
     if (
         begin <= MAX_RELATION_WORD_CHARS
@@ -171,10 +179,12 @@ def classify_mention_role(text: str, begin: int, end: int, grammar: Grammar) -> 
     return MentionRole.CITED if _SENTENCE_BREAK.search(text, 0, begin) else MentionRole.IN_PROSE
 
 
-def _infer_role_from_preceding_words(words: list[str], grammar: Grammar) -> MentionRole | None:
+def _infer_role_from_preceding_words(
+    words: list[str], grammar: GrammarSettings
+) -> MentionRole | None:
     """Return the role that the ``words`` before a mention give it, or None if they do not decide it."""
     phrase = " ".join(words)
-    if (relation_match := _match_trailing_relation(words, grammar)) is not None:
+    if (relation_match := _match_final_dependency_or_parent_phrase(words, grammar)) is not None:
         negation = _TRAILING_NEGATION.search(" ".join(words[: -relation_match[1]]))
         return MentionRole.NOT_MEANT if negation else relation_match[0]
     if (blocks_word := _BLOCKS_WORD.search(phrase)) and not _TRAILING_NEGATION.search(
@@ -195,7 +205,9 @@ def _list_preceding_words(text: str, begin: int) -> list[str]:
     return normalize_words(before.replace("(", " ( ").replace(":", " ")).split()
 
 
-def _match_trailing_relation(words: list[str], grammar: Grammar) -> tuple[MentionRole, int] | None:
+def _match_final_dependency_or_parent_phrase(
+    words: list[str], grammar: GrammarSettings
+) -> tuple[MentionRole, int] | None:
     """If ``words`` end in a phrase that means "depends on" or "part of", return the role it gives and its
     number of words.
     """

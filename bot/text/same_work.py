@@ -44,7 +44,7 @@ class ComparableTitle:
     """The keywords before the first dash or bracket."""
 
 
-def prepare_title(line: str) -> ComparableTitle:
+def prepare_title_for_comparison(line: str) -> ComparableTitle:
     """Prepare a line of a plan or the title of an issue for :func:`measure_similarity`."""
     prefix = _TITLE_PREFIX.match(line)
     text = line[prefix.end() :] if prefix else line
@@ -52,12 +52,12 @@ def prepare_title(line: str) -> ComparableTitle:
     return ComparableTitle(
         text=normalize_words(text).rstrip("."),
         code=prefix["code"] if prefix else None,
-        words=_extract_title_words(text),
-        head=_extract_title_words(_DETAILS_SEPARATOR.split(text)[0]),
+        words=_extract_title_keywords(text),
+        head=_extract_title_keywords(_DETAILS_SEPARATOR.split(text)[0]),
     )
 
 
-def _extract_title_words(text: str) -> tuple[str, ...]:
+def _extract_title_keywords(text: str) -> tuple[str, ...]:
     """Return the stems of the main words, and the numbers and single letters that name things, as in "page 2"
     and "plan B".
     """

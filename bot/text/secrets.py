@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from urllib.parse import quote, unquote
 
-from bot.text.fingerprints import Fingerprint, compute_fingerprints
+from bot.text.fingerprints import Fingerprint, compute_secret_fingerprints
 from bot.text.lazy_pattern import compile_lazily
 
 MASK = "***"
@@ -97,25 +97,25 @@ class SecretScanner:
         self._values = {
             spelling
             for value in values
-            for part in _list_secret_parts(value)
+            for part in _split_secret_into_parts(value)
             if not _is_harmless_value(part)
             for spelling in (part, quote(part, safe="", errors="replace"), json.dumps(part)[1:-1])
         }
 
-    def find_given_values(self, text: str) -> set[str]:
+    def find_known_secret_values(self, text: str) -> set[str]:
         """Return those of the values passed to the constructor that occur in ``text``."""
         return {value for value in self._values if value in text}
 
     def find(self, text: str) -> set[str]:
         """Return the secrets that occur in ``text``: the given values, and keys in well-known formats."""
-        return self.find_given_values(text) | {
+        return self.find_known_secret_values(text) | {
             match[0] for match in _match_known_key_patterns(text)
         }
 
     def mask(self, text: str, replacement: str = MASK) -> str:
         """Replace each secret in ``text`` with ``replacement``. Secrets that overlap are replaced as one."""
         spans = [match.span() for match in _match_known_key_patterns(text)]
-        for value in self.find_given_values(text):
+        for value in self.find_known_secret_values(text):
             spans += (match.span() for match in re.finditer(re.escape(value), text))
         safe_parts: list[str] = []
         position = 0
@@ -127,16 +127,16 @@ class SecretScanner:
 
     def compute_fingerprints(self) -> tuple[Fingerprint, ...]:
         """Return the fingerprints of the given values, which the bot may be told in place of the values themselves."""
-        return compute_fingerprints(self._values)
+        return compute_secret_fingerprints(self._values)
 
 
-def extract_secrets(variables: Mapping[str, str]) -> Iterator[str]:
+def extract_secrets_from_variables(variables: Mapping[str, str]) -> Iterator[str]:
     """Yield the values of the variables whose name suggests a secret, and the passwords and keys inside any value."""
     for name, value in variables.items():
-        if _is_secret_name(name):
+        if _does_name_suggest_secret(name):
             yield value
         for inner_name, *inner_value in _NAME_VALUE_PAIR.findall(value):
-            if _is_secret_name(inner_name):
+            if _does_name_suggest_secret(inner_name):
                 yield "".join(inner_value)
         for user, password in _URL_CREDENTIALS.findall(value):
             if password or len(user) >= _MIN_TOKEN_AS_USER_LENGTH:
@@ -144,11 +144,11 @@ def extract_secrets(variables: Mapping[str, str]) -> Iterator[str]:
                 yield unquote(password or user)
 
 
-def _is_secret_name(name: str) -> bool:
+def _does_name_suggest_secret(name: str) -> bool:
     return bool(_SECRET_NAME.search(name)) and not _SETTING_NAME_SUFFIX.search(name)
 
 
-def _list_secret_parts(value: str) -> Iterator[str]:
+def _split_secret_into_parts(value: str) -> Iterator[str]:
     """Yield the value and its secret parts: each line of a key, each key of a list, and what follows
     ``Bearer`` or ``user:``.
     """

@@ -18,7 +18,7 @@ from bot.text.markdown.blocks import (
     BlockStructure,
     find_line_number,
     normalize_newlines,
-    would_swallow_marker,
+    would_last_block_absorb_appended_comment,
 )
 
 _MARKER_PREFIX = "<!-- ecos:"
@@ -51,7 +51,7 @@ _MarkerToken = tuple[str, int, str]
 
 
 @dataclass(frozen=True, slots=True)
-class _Marker:
+class _SectionMarker:
     """The opening or closing marker of a section, at ``body[start:end]``."""
 
     start: int
@@ -61,7 +61,7 @@ class _Marker:
 
 
 @dataclass(frozen=True, slots=True)
-class _Section:
+class _LocatedSection:
     """A section that was found at ``body[start:end]``."""
 
     start: int
@@ -85,24 +85,27 @@ def set_section(body: str | None, name: str, content: str | None) -> str:
 
     An existing section is replaced where it is, and a new one goes at the end. If the end of the body is
     inside a code block or a comment, the section comes first, so that it is visible. Unedited copies of the
-    section are removed. Other sections that somebody copied here stay, since that person may need them.
+    section are removed, but when new content is set they stay if removing them would change the text around
+    them. Other sections that somebody copied here stay, since that person may need them.
 
     Raise ``SectionPlacementError`` if the result of ``strip_sections`` would change. A removal is always
     carried out.
     """
     body = body or ""
     all_sections = _parse_sections(body)
-    human_text = _cut_sections(body, all_sections)
+    human_text = _remove_sections_from_body(body, all_sections)
     own_sections = [section for section in all_sections if section.name == name]
-    new_token = None if content is None else _build_marker_token(name, content)
-    body_without_copies = _cut_sections(body, _find_redundant_copies(own_sections, new_token))
+    new_token = None if content is None else _compute_name_line_count_and_digest(name, content)
+    body_without_copies = _remove_sections_from_body(
+        body, _find_redundant_section_copies(own_sections, new_token)
+    )
     if content is None:
         return (
-            _remove_section_safely(body_without_copies, own_sections[0], human_text)
+            _remove_section_preserving_human_text(body_without_copies, own_sections[0], human_text)
             if own_sections
             else body
         )
-    section_text = _render_section(name, content, _detect_newline(body))
+    section_text = _render_section(name, content, _detect_newline_style(body))
     if not own_sections and len(_find_markers(body)) > MAX_MARKERS - 2:
         raise SectionPlacementError("the body holds too many markers of sections")
     if find_line_number(body, len(body)) > MAX_PARSED_LINES:
@@ -111,33 +114,35 @@ def set_section(body: str | None, name: str, content: str | None) -> str:
     existing = own_sections[0] if own_sections else None
     # Try without the copies first. They stay if their removal would change the meaning of the lines around them.
     for candidate in chain(
-        _list_candidate_bodies(body_without_copies, existing, section_text),
-        _list_candidate_bodies(body, existing, section_text),
+        _try_section_in_each_position(body_without_copies, existing, section_text),
+        _try_section_in_each_position(body, existing, section_text),
     ):
         candidate_sections = _parse_sections(candidate)
         if (
-            _cut_sections(candidate, candidate_sections) == human_text
+            _remove_sections_from_body(candidate, candidate_sections) == human_text
             and _find_section_content(candidate_sections, name) == expected_content
         ):
             return candidate
     raise SectionPlacementError("what people wrote would not be the same with it")
 
 
-def copy_sections(body: str, onto: str) -> str:
+def copy_sections_to_other_body(body: str, onto: str) -> str:
     """Return ``onto``, which has no sections, with all sections of ``body`` added, whether they were edited or not.
 
     ``onto`` is returned unchanged if adding the sections would change its own words.
     """
     combined = onto
     for section in _parse_sections(body):
-        combined = _add_section_text(combined, body[section.start : section.end])
+        combined = _append_or_prepend_section(combined, body[section.start : section.end])
     return combined if strip_sections(combined) == strip_sections(onto) else onto
 
 
 def strip_sections(body: str | None) -> str:
     """Return what people wrote: ``body`` without ecos's sections and without the blank lines that set them apart."""
     body = body or ""
-    return _cut_sections(body, _parse_sections(body)) if _MARKER_PREFIX in body else body
+    return (
+        _remove_sections_from_body(body, _parse_sections(body)) if _MARKER_PREFIX in body else body
+    )
 
 
 def list_section_names(body: str) -> tuple[str, ...]:
@@ -149,29 +154,29 @@ def find_section(body: str | None, name: str) -> SectionContent | None:
     return _find_section_content(_parse_sections(body or ""), name)
 
 
-def _find_section_content(sections: list[_Section], name: str) -> SectionContent | None:
+def _find_section_content(sections: list[_LocatedSection], name: str) -> SectionContent | None:
     return next((section.standing for section in sections if section.name == name), None)
 
 
-def _parse_sections(body: str) -> list[_Section]:
+def _parse_sections(body: str) -> list[_LocatedSection]:
     """Return the sections of ``body`` in order, none inside another. A marker that belongs to no section is
     ordinary text.
     """
-    sections: list[_Section] = []
+    sections: list[_LocatedSection] = []
     markers = _find_markers(body)[:MAX_MARKERS]
     position = 0
     blocks = BlockStructure(body)
     for marker, next_marker in zip(markers, [*markers, None][1:], strict=True):
         if marker.start < position:
             continue
-        section = _read_intact_section(body, marker, position)
+        section = _read_unedited_section(body, marker, position)
         pair = _pair_markers(marker, next_marker)
         if section is not None:
             position = section.end
             # A section that begins inside code or a comment is a quotation, up to its last marker.
             if not blocks.starts_in_code_or_comment(find_line_number(body, section.start)):
                 sections.append(section)
-        elif pair is not None and _read_intact_section(body, pair[1], position) is None:
+        elif pair is not None and _read_unedited_section(body, pair[1], position) is None:
             section = _read_edited_section(body, pair, blocks)
             if section is not None:
                 position = section.end
@@ -179,16 +184,18 @@ def _parse_sections(body: str) -> list[_Section]:
     return sections
 
 
-def _find_markers(body: str) -> list[_Marker]:
+def _find_markers(body: str) -> list[_SectionMarker]:
     if _MARKER_PREFIX not in body:
         return []
     return [
-        _Marker(*match.span(), match[1] == "section", (match[2], int(match[3]), match[4]))
+        _SectionMarker(*match.span(), match[1] == "section", (match[2], int(match[3]), match[4]))
         for match in _MARKER.finditer(body)
     ]
 
 
-def _read_intact_section(body: str, marker: _Marker, earliest_start: int) -> _Section | None:
+def _read_unedited_section(
+    body: str, marker: _SectionMarker, earliest_start: int
+) -> _LocatedSection | None:
     """Return the section that ``marker`` opens or closes, or None if any of its lines has changed.
 
     A section that would begin before ``earliest_start`` gives None too.
@@ -211,14 +218,14 @@ def _read_intact_section(body: str, marker: _Marker, earliest_start: int) -> _Se
         )
         if closing is not None and is_own_marker:
             end = closing.end()
-    return _Section(
+    return _LocatedSection(
         start, end, marker.token, SectionContent(normalize_newlines(content), intact=True)
     )
 
 
 def _read_edited_section(
-    body: str, pair: tuple[_Marker, _Marker], blocks: BlockStructure
-) -> _Section | None:
+    body: str, pair: tuple[_SectionMarker, _SectionMarker], blocks: BlockStructure
+) -> _LocatedSection | None:
     """Return the edited section between two matching markers, or None if the markers are part of somebody's code.
 
     Code that begins between the markers and is never closed includes the second marker. That does not make
@@ -231,10 +238,12 @@ def _read_edited_section(
         return None
     content = _strip_final_newline(body[body.index("\n", opening.end) + 1 : closing.start])
     section_content = SectionContent(normalize_newlines(content), intact=False)
-    return _Section(opening.start, closing.end, opening.token, section_content)
+    return _LocatedSection(opening.start, closing.end, opening.token, section_content)
 
 
-def _pair_markers(marker: _Marker, next_marker: _Marker | None) -> tuple[_Marker, _Marker] | None:
+def _pair_markers(
+    marker: _SectionMarker, next_marker: _SectionMarker | None
+) -> tuple[_SectionMarker, _SectionMarker] | None:
     """Return both markers if ``marker`` opens a section and ``next_marker`` closes the same one, and otherwise None."""
     if (
         next_marker is None
@@ -265,7 +274,7 @@ def _skip_lines_backward(body: str, offset: int, count: int) -> int:
     return offset - len("\n".join(lines)) if len(lines) > count else -1
 
 
-def _cut_section(body: str, section: _Section) -> str:
+def _remove_section_from_body(body: str, section: _LocatedSection) -> str:
     """Return ``body`` without ``section`` and the blank line before it. If the section is first, the blank
     line after it goes.
     """
@@ -279,13 +288,15 @@ def _cut_section(body: str, section: _Section) -> str:
     return before + after
 
 
-def _cut_sections(body: str, sections: list[_Section]) -> str:
+def _remove_sections_from_body(body: str, sections: list[_LocatedSection]) -> str:
     for section in reversed(sections):
-        body = _cut_section(body, section)
+        body = _remove_section_from_body(body, section)
     return body
 
 
-def _find_redundant_copies(sections: list[_Section], token: _MarkerToken | None) -> list[_Section]:
+def _find_redundant_section_copies(
+    sections: list[_LocatedSection], token: _MarkerToken | None
+) -> list[_LocatedSection]:
     """Return the later, unedited copies of a section that equal the first one or the new content that
     ``token`` describes.
     """
@@ -296,16 +307,18 @@ def _find_redundant_copies(sections: list[_Section], token: _MarkerToken | None)
     ]
 
 
-def _remove_section_safely(body: str, section: _Section, human_text: str) -> str:
+def _remove_section_preserving_human_text(
+    body: str, section: _LocatedSection, human_text: str
+) -> str:
     """Return ``body`` without ``section``, taking care that what people wrote stays the same.
 
     An empty section is left in its place if lone markers of other sections would otherwise enclose people's
     words. If that does not help either, the section is removed all the same, since it may name things that
     its readers may no longer see.
     """
-    without_section = _cut_section(body, section)
-    with_empty_section = _list_candidate_bodies(
-        body, section, _render_section(section.name, "", _detect_newline(body))
+    without_section = _remove_section_from_body(body, section)
+    with_empty_section = _try_section_in_each_position(
+        body, section, _render_section(section.name, "", _detect_newline_style(body))
     )
     return next(
         (
@@ -317,34 +330,34 @@ def _remove_section_safely(body: str, section: _Section, human_text: str) -> str
     )
 
 
-def _list_candidate_bodies(
-    body: str, existing: _Section | None, section_text: str
+def _try_section_in_each_position(
+    body: str, existing: _LocatedSection | None, section_text: str
 ) -> Iterator[str]:
     """Yield versions of ``body`` that contain ``section_text``, in order of preference.
 
     The text goes in place of ``existing``, then there after a blank line in case a block would swallow it,
     and then at the end or the beginning of the body.
     """
-    gap = 2 * _detect_newline(body)
+    gap = 2 * _detect_newline_style(body)
     if existing is not None:
         before = body[: existing.start]
         after = body[existing.end :]
         for prefix in (before, before + gap):
-            if not would_swallow_marker(prefix):
+            if not would_last_block_absorb_appended_comment(prefix):
                 yield prefix + section_text + after
-        body = _cut_section(body, existing)
-    yield _add_section_text(body, section_text)
+        body = _remove_section_from_body(body, existing)
+    yield _append_or_prepend_section(body, section_text)
     yield section_text + gap + body
 
 
-def _add_section_text(body: str, section_text: str) -> str:
+def _append_or_prepend_section(body: str, section_text: str) -> str:
     """Return ``body`` with ``section_text`` at its end, or at its beginning if the body's last block would
     swallow it.
     """
-    gap = 2 * _detect_newline(body) if body else ""
+    gap = 2 * _detect_newline_style(body) if body else ""
     return (
         section_text + gap + body
-        if would_swallow_marker(body, "\n\n")
+        if would_last_block_absorb_appended_comment(body, "\n\n")
         else body + gap + section_text
     )
 
@@ -354,20 +367,20 @@ def _render_section(name: str, content: str, newline: str) -> str:
     content = normalize_newlines(content)
     if _MARKER.search(content):
         raise SectionPlacementError("the text holds the marker of a section")
-    if would_swallow_marker(content, "\n"):
+    if would_last_block_absorb_appended_comment(content, "\n"):
         raise SectionPlacementError(
             "the text ends in the middle of a code block or an HTML comment"
         )
-    token = " ".join(map(str, _build_marker_token(name, content)))
+    token = " ".join(map(str, _compute_name_line_count_and_digest(name, content)))
     lines = (f"<!-- ecos:section {token} -->", content, f"<!-- ecos:end {token} -->")
     return "\n".join(lines).replace("\n", newline)
 
 
-def _build_marker_token(name: str, content: str) -> _MarkerToken:
+def _compute_name_line_count_and_digest(name: str, content: str) -> _MarkerToken:
     return name, normalize_newlines(content).count("\n") + 1, hash_section_content(content)
 
 
-def _detect_newline(body: str) -> str:
+def _detect_newline_style(body: str) -> str:
     """Return the line end that ``body`` uses. Web forms and API clients write different ones."""
     return "\r\n" if "\r\n" in body else "\n"
 

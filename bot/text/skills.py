@@ -22,9 +22,9 @@ _PRIORITY_WORDS = (
 _PRIORITY_BY_WORD = {word: level for level, words in enumerate(_PRIORITY_WORDS) for word in words}
 
 
-def read_priority(labels: Iterable[str]) -> int:
-    """Return the most urgent priority that ``labels`` give, from 0 (most urgent) to 3, or ``DEFAULT_PRIORITY``
-    if they give none.
+def read_priority_from_labels(labels: Iterable[str]) -> int:
+    """Return the most urgent priority that ``labels`` give, from 0 (most urgent) to 3, or
+    ``DEFAULT_PRIORITY`` if they give none.
 
     It understands labels such as ``P1``, ``priority: high`` and ``low-priority``.
     """
@@ -56,7 +56,7 @@ def hash_skill(skill: str) -> str:
     return sha256(skill.encode(errors="replace")).hexdigest()[:12]
 
 
-def hash_label(label: str) -> str:
+def hash_label_as_skill(label: str) -> str:
     """Return the hash under which ``Marks`` stores ``label``, which is the hash of its normalized skill name."""
     return hash_skill(normalize_skill_name(label))
 
@@ -66,7 +66,7 @@ def hash_exact_label_name(label: str) -> str:
     return hash_skill(label.casefold())
 
 
-def build_marks(
+def build_assignee_and_label_marks(
     logins: Iterable[str], labels: Sequence[str], state_reason: object, title: str = ""
 ) -> Marks:
     """Build an item's ``Marks`` from its assignees' logins, its labels, the reason why it was closed, and its title."""
@@ -74,12 +74,12 @@ def build_marks(
     other_labels: set[str] = set()
     for label in labels:
         if (prefix := _SKILL_OR_AREA_PREFIX.match(_normalize_label(label))) and prefix["skill"]:
-            skills.add(hash_label(label))
+            skills.add(hash_label_as_skill(label))
         elif label != _CLAIMED_LABEL:
-            other_labels.add(hash_label(label))
+            other_labels.add(hash_label_as_skill(label))
     return Marks(
         tuple(sorted(logins)),
-        read_priority(labels),
+        read_priority_from_labels(labels),
         tuple(sorted(other_labels)),
         tuple(sorted(skills)),
         not_planned=state_reason in NOT_PLANNED_REASONS,

@@ -58,7 +58,7 @@ def _load_macros(folder: Path, language: Language) -> TemplateMacros:
     return TemplateMacros(folder / f"texts.{language.value}.md")
 
 
-def _escape_value(value: object) -> Markdown:
+def _escape_template_value(value: object) -> Markdown:
     """Escape a value that a template inserts, unless it is ``Markdown`` already. Only strings and integers
     are allowed.
     """
@@ -71,10 +71,10 @@ def _escape_value(value: object) -> Markdown:
     raise TypeError(f"a text shows words and numbers, not {value!r}")
 
 
-# Escaping is on, so that macros return Markdown. _escape_value decides what is escaped, and how.
+# Escaping is on, so that macros return Markdown. _escape_template_value decides what is escaped, and how.
 _ENVIRONMENT = Environment(
     autoescape=True,
-    finalize=_escape_value,
+    finalize=_escape_template_value,
     undefined=StrictUndefined,
     trim_blocks=True,
     lstrip_blocks=True,

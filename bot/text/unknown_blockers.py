@@ -5,14 +5,14 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from operator import attrgetter
 
-from bot.text.entries import CountsAsWork, Outline
+from bot.text.entries import PlanOutline, WhereCountsAsWork
 from bot.text.links import UnresolvedDependency
 
 _UNINDENTED_LINE = re.compile(r"\n\S")
 
 
-def find_unknown_blockers(
-    unresolved: Iterable[UnresolvedDependency], source: str, outline: Outline | None
+def select_blocking_unresolved_dependencies(
+    unresolved: Iterable[UnresolvedDependency], source: str, outline: PlanOutline | None
 ) -> Iterator[UnresolvedDependency]:
     """Yield the dependencies in ``unresolved`` that look like a reference, and that the text states for its
     own item.
@@ -22,11 +22,11 @@ def find_unknown_blockers(
         is_blank_template = source[dependency.start : dependency.end] == "#"
         if dependency.inverse or is_blank_template or not is_reference:
             continue
-        if outline is None or not _applies_only_to_entries(dependency.start, source, outline):
+        if outline is None or not _blocks_only_plan_entries(dependency.start, source, outline):
             yield dependency
 
 
-def _applies_only_to_entries(offset: int, source: str, outline: Outline) -> bool:
+def _blocks_only_plan_entries(offset: int, source: str, outline: PlanOutline) -> bool:
     """Return whether the dependency at ``offset`` blocks only some entries of the plan, and not the issue itself.
 
     That is the case if it is in an entry of work, is indented below one, or heads a phase.
@@ -37,13 +37,13 @@ def _applies_only_to_entries(offset: int, source: str, outline: Outline) -> bool
     if not position:
         return False
     entry = outline.entries[position - 1]
-    is_work = entry.counts is not CountsAsWork.NOWHERE and bool(
+    is_work = entry.counts is not WhereCountsAsWork.NOWHERE and bool(
         entry.stands or entry.ticked is not None
     )
     if not is_work or offset < entry.end:
         return is_work
     # In a list of steps without items, such a line speaks of the issue.
     lists_items = any(
-        other.stands and other.counts is not CountsAsWork.NOWHERE for other in outline.entries
+        other.stands and other.counts is not WhereCountsAsWork.NOWHERE for other in outline.entries
     )
     return lists_items and not _UNINDENTED_LINE.search(source, entry.end, offset + 1)

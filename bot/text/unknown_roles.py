@@ -2,24 +2,26 @@
 
 import re
 
-from bot.text.markdown.document import Line
+from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import find_line_mentions
-from bot.text.relations import Grammar
+from bot.text.relations import GrammarSettings
 from bot.text.roles import MENTION_SEPARATOR, MentionRole, classify_mention_role
-from bot.text.sentences.lookalikes import Lookalike, merge_with_lookalikes
+from bot.text.sentences.lookalikes import ReferenceLookalike, merge_mentions_with_lookalikes
 
 _NAME_BEFORE_NUMBER = re.compile(r"\w#[0-9]")
 _UNKNOWN_REFERENCE = re.compile(r"(?!(?i:pr|issue|[cf])#)[\w./-]+#[0-9]+")
 
 
-def find_unknown_reference_roles(line: Line, source: str, grammar: Grammar) -> set[MentionRole]:
+def find_roles_of_unresolved_references(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> set[MentionRole]:
     """Find the roles of references such as ``ap#1``, whose repository is mistyped or hidden."""
     found_roles = set[MentionRole]()
     if not _NAME_BEFORE_NUMBER.search(line.text):
         return found_roles
     group_begin = 0
     previous_end = None
-    for reference in merge_with_lookalikes(
+    for reference in merge_mentions_with_lookalikes(
         line, source, grammar, find_line_mentions(line, source, grammar)
     ):
         if previous_end is None or not MENTION_SEPARATOR.fullmatch(
@@ -28,6 +30,6 @@ def find_unknown_reference_roles(line: Line, source: str, grammar: Grammar) -> s
             group_begin = reference.begin
         previous_end = reference.end
         words = line.text[reference.begin : reference.end]
-        if isinstance(reference, Lookalike) and _UNKNOWN_REFERENCE.fullmatch(words):
+        if isinstance(reference, ReferenceLookalike) and _UNKNOWN_REFERENCE.fullmatch(words):
             found_roles.add(classify_mention_role(line.text, group_begin, reference.end, grammar))
     return found_roles

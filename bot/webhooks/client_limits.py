@@ -27,7 +27,7 @@ ResourceUseT = TypeVar("ResourceUseT", bound=ResourceUse)
 
 
 @dataclass(frozen=True, slots=True)
-class Quota:
+class ClientQuota:
     """A limit on the total size of the resources that clients hold."""
 
     in_all: int

@@ -20,14 +20,14 @@ from bot.record.entry import MAX_ENTRY_BYTES, Proposal
 from bot.record.payload import Received, make_webhook_cause
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
-from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, Quota
+from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, ClientQuota
 from bot.webhooks.request_body import BodyMemoryLimiter, BodyRefused, Disconnected, read_body
 from bot.webhooks.signature import has_valid_signature, parse_signature_header
-from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
+from bot.webhooks.translate import IgnoredDelivery, Malformed, Texts, TranslatedDelivery, translate
 
 MAX_BODY_BYTES = 25 * 1000 * 1000
 """GitHub sends no payload over 25 MB. https://docs.github.com/webhooks/webhook-events-and-payloads"""
-BODY_MEMORY_QUOTA = Quota(in_all=64 * 1000 * 1000, by_address=32 * 1000 * 1000)
+BODY_MEMORY_QUOTA = ClientQuota(in_all=64 * 1000 * 1000, by_address=32 * 1000 * 1000)
 """The quota, in bytes, for request bodies that are still being received.
 
 One address has room for a body of the largest size, and leaves room for another address's body.
@@ -90,14 +90,14 @@ class WebhookEndpoint:
     hook: WebhookSettings
     propose: Callable[[Proposal], Awaitable[object]]
     """Appends an entry to the log. It returns once the entry is committed, or raises Outage."""
-    admits: Callable[[Translated], bool]
+    admits: Callable[[TranslatedDelivery], bool]
     """Returns whether the policy includes the repository of a delivery."""
     texts: Texts
     count: Callable[[str, str], None]
     """Counts a delivery in the metrics, by its event and its outcome."""
     memory: BodyMemoryLimiter = field(default_factory=lambda: BodyMemoryLimiter(BODY_MEMORY_QUOTA))
     lag: LaggingMember | None = None
-    encode: Callable[[Received, str, tuple[Text, ...]], Proposal] = codec.encode
+    encode: Callable[[Received, str, tuple[Text, ...]], Proposal] = codec.encode_as_proposal
     """Encodes an entry. A replica passes a function that remembers the payload, so that it need not decode
     its own entries.
     """
@@ -184,7 +184,7 @@ class WebhookEndpoint:
         except Malformed as mistake:
             _log.warning("malformed delivery", delivery=delivery, why=str(mistake))
             return WebhookResponse(400, "malformed", f"{mistake}\n")
-        if isinstance(translated, Ignored):
+        if isinstance(translated, IgnoredDelivery):
             return EVENT_IGNORED
         if self.lag is not None and not self.admits(translated):
             await self.lag.catch_up()  # its owner may have been added a moment ago

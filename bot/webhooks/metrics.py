@@ -43,7 +43,7 @@ class BacklogSize:
 
 
 @dataclass(frozen=True, slots=True)
-class WorkMetricsCollector(Collector):
+class BacklogAndRefusalCollector(Collector):
     """A Prometheus collector for the backlogs, and for the calls that GitHub refused.
 
     It looks the values up each time the metrics are read.

@@ -10,7 +10,7 @@ from sys import maxsize
 from starlette.types import Receive, Scope
 
 from bot.vocabulary import Duration
-from bot.webhooks.client_limits import Quota, get_client_address
+from bot.webhooks.client_limits import ClientQuota, get_client_address
 
 
 class BodyRefused(Exception):
@@ -45,7 +45,7 @@ class BodyMemoryLimiter:
     somebody sends many large bodies.
     """
 
-    share: Quota
+    share: ClientQuota
     parts: set[PartialBody] = field(default_factory=set)
 
     def reserve_bytes(self, part: PartialBody, size: int) -> None:
@@ -61,7 +61,7 @@ class BodyMemoryLimiter:
             largest.time.reschedule(0)  # ends the wait of its reader
 
 
-UNLIMITED_MEMORY = BodyMemoryLimiter(Quota(maxsize, maxsize))
+UNLIMITED_MEMORY = BodyMemoryLimiter(ClientQuota(maxsize, maxsize))
 """A limiter that never refuses a body, for clients that are authenticated."""
 
 

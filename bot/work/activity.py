@@ -13,13 +13,13 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Instant, IssueId
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 DORMANT_AFTER_WEEKS = 8
 """A plan is dormant once none of its work has been finished, started or added for this many weeks."""
 
 
-class Liveness(StrEnum):
+class PlanLiveness(StrEnum):
     """How active a plan is. The members are in the order in which plans are listed."""
 
     LIVE = "live"
@@ -33,7 +33,7 @@ class Liveness(StrEnum):
 class PlanActivity:
     """How active a plan is, and when it last made progress or got new work."""
 
-    liveness: Liveness
+    liveness: PlanLiveness
     progressed_at: Instant | None
     """When work was last finished or started, if ever."""
     planned_at: Instant
@@ -48,19 +48,19 @@ def sort_plans_by_activity(activities: Mapping[IssueId, PlanActivity]) -> list[I
 
     def compute_sort_key(plan: IssueId) -> tuple[int, int, bool, IssueId]:
         activity = activities[plan]
-        liveness_rank = list(Liveness).index(activity.liveness)
+        liveness_rank = list(PlanLiveness).index(activity.liveness)
         latest_activity = activity.progressed_at or activity.planned_at
         return liveness_rank, -latest_activity, activity.progressed_at is None, plan
 
     return sorted(activities, key=compute_sort_key)
 
 
-def assess_activity(plan: IssueId, work: Work) -> PlanActivity:
+def assess_plan_activity(plan: IssueId, work: WorkModel) -> PlanActivity:
     """Return how active ``plan`` is, judged by its work at any depth and by what that work depends on.
 
     ``plan`` must be an item that the state knows.
     """
-    items = _collect_related_items(plan, work)
+    items = _collect_items_that_show_plan_activity(plan, work)
     progressed_at = max(
         (progress_time for item in items for progress_time in _find_progress_times(item, work)),
         default=None,
@@ -68,26 +68,26 @@ def assess_activity(plan: IssueId, work: Work) -> PlanActivity:
     snapshot = work.state.items[plan]
     own_progress = compute_progress(plan, work)
     planned_at = max(item.created_at for item in (snapshot, *items))
-    if any(task.ticked for task in own_progress.tasks):
+    if any(task.ticked for task in own_progress.tasks_without_issue):
         # A tick has no date of its own, so any change of the plan may have been one.
         planned_at = max(planned_at, get_last_activity_time(snapshot, work.state))
     idle_days = work.today - max(planned_at, progressed_at or 0) // DAY
     if not work.is_open(plan):
-        liveness = Liveness.CLOSED
+        liveness = PlanLiveness.CLOSED
     elif not (
         own_progress.total
         or work.find_direct_dependencies(plan)
         or work.find_reasons_against_closing(plan)
     ):
-        liveness = Liveness.EMPTY
+        liveness = PlanLiveness.EMPTY
     elif idle_days >= 7 * DORMANT_AFTER_WEEKS:
-        liveness = Liveness.DORMANT
+        liveness = PlanLiveness.DORMANT
     else:
-        liveness = Liveness.LIVE
+        liveness = PlanLiveness.LIVE
     return PlanActivity(liveness, progressed_at, planned_at)
 
 
-def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: Work) -> set[IssueId]:
+def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: WorkModel) -> set[IssueId]:
     """Return the closed work inside those of ``items`` that were dropped.
 
     That work is no longer in the plan, but it still shows how fast the plan advances.
@@ -101,7 +101,7 @@ def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: Work) -> 
     }
 
 
-def _collect_related_items(plan: IssueId, work: Work) -> list[ItemSnapshot]:
+def _collect_items_that_show_plan_activity(plan: IssueId, work: WorkModel) -> list[ItemSnapshot]:
     """Return the work of ``plan``, plus the dependencies and pull requests of the plan and of its work, where open."""
     contained_items = find_contained_work(plan, work)
     items = {*contained_items, *find_closed_parts_of_dropped_items(contained_items, work)}
@@ -112,7 +112,7 @@ def _collect_related_items(plan: IssueId, work: Work) -> list[ItemSnapshot]:
     return list(filter(None, map(work.state.items.get, items)))
 
 
-def _find_progress_times(item: ItemSnapshot, work: Work) -> Iterator[Instant]:
+def _find_progress_times(item: ItemSnapshot, work: WorkModel) -> Iterator[Instant]:
     """Yield the time at which ``item`` was finished or started, if it was.
 
     A comment, a label or dropping the item does not count as progress.

@@ -11,7 +11,7 @@ from bot.work.changes import (
     compute_graph_fingerprint,
     find_affected_items,
     find_changed_items,
-    get_global_inputs,
+    get_state_parts_affecting_all_items,
 )
 from bot.work.plan import find_remaining_items
 from bot.work.ranking import (
@@ -23,7 +23,7 @@ from bot.work.ranking import (
     is_in_backlog,
 )
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 MAX_CACHED_PLANS = 64
 """The maximum number of plans whose open items are cached."""
@@ -33,15 +33,15 @@ class StatusBoard:
     """A cache of one viewer's open issues, grouped by status, with the ready ones ranked.
 
     To update the board, add the items that each new log entry touches to ``touched_items``, then call
-    :meth:`advance_to`.
+    :meth:`update_to_state`.
     """
 
     def __init__(self, state: State, visible_repos: Collection[RepoId], now: Instant) -> None:
         self.touched_items = set[IssueId]()
         self._visible_repos = visible_repos
-        self._rebuild(Work(state, visible_repos.__contains__, now))
+        self._rebuild(WorkModel(state, visible_repos.__contains__, now))
 
-    def advance_to(self, state: State, now: Instant) -> None:
+    def update_to_state(self, state: State, now: Instant) -> None:
         """Bring the board up to date with ``state`` and the day of ``now``.
 
         Only the affected items are recomputed, unless the day or an input that concerns every item has
@@ -50,15 +50,19 @@ class StatusBoard:
         previous_work = self.work
         if state is previous_work.state and now // DAY == previous_work.today:
             return
-        work = Work(state, self._visible_repos.__contains__, now)
+        work = WorkModel(state, self._visible_repos.__contains__, now)
         touched_items = self.touched_items
         self.touched_items = set()
         if work.today != previous_work.today or not all(
-            map(is_, get_global_inputs(state), get_global_inputs(previous_work.state))
+            map(
+                is_,
+                get_state_parts_affecting_all_items(state),
+                get_state_parts_affecting_all_items(previous_work.state),
+            )
         ):
             self._rebuild(work)
         elif changed_items := find_changed_items(touched_items, previous_work.state, state):
-            work.reuse_cache(
+            work.take_over_neighbour_cache(
                 previous_work,
                 (item for item, affects_others in changed_items.items() if affects_others),
             )
@@ -73,7 +77,7 @@ class StatusBoard:
         """Return the open items of ``plan``, or the whole backlog, grouped by status.
 
         The result equals that of :func:`group_by_status` for the same items. It is valid until the next
-        :meth:`advance_to`.
+        :meth:`update_to_state`.
         """
         if plan is None:
             return ItemsByStatus(self._ready_items, self._other_statuses)
@@ -99,7 +103,7 @@ class StatusBoard:
             {item: self._other_statuses.get(item) or self.work.get_status(item) for item in others},
         )
 
-    def _rebuild(self, work: Work) -> None:
+    def _rebuild(self, work: WorkModel) -> None:
         """Recompute the status and rank of every item from ``work``, and clear the caches of plans."""
         groups = group_by_status(find_open_items(work), work)
         self.work = work
@@ -109,7 +113,7 @@ class StatusBoard:
         self._open_items_by_plan: dict[IssueId, set[IssueId]] = {}
         self._groups_by_plan: dict[IssueId, ItemsByStatus] = {}
 
-    def _update_items(self, affected_items: dict[IssueId, bool], work: Work) -> None:
+    def _update_items(self, affected_items: dict[IssueId, bool], work: WorkModel) -> None:
         """Recompute the status and rank of ``affected_items``, and of the items whose rank depends on them."""
         self._groups_by_plan.clear()
         restructured_items = [
@@ -140,7 +144,7 @@ class StatusBoard:
         self.work = work
 
 
-def _find_prerequisites(items: Iterable[IssueId], work: Work) -> set[IssueId]:
+def _find_prerequisites(items: Iterable[IssueId], work: WorkModel) -> set[IssueId]:
     """Return all items that ``items`` wait for, directly or indirectly. Their ranks depend on ``items``."""
     prerequisites = set[IssueId]()
     to_visit = [*items]

@@ -25,8 +25,8 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId, RepoId
 from bot.work.endings import get_end_reason
-from bot.work.plan import find_items_tied_to_pull
-from bot.work.status import OUTSIDER_PULL_IDLE_DAYS, Work
+from bot.work.plan import find_items_that_pull_solves_or_mentions
+from bot.work.status import OUTSIDER_PULL_IDLE_DAYS, WorkModel
 
 _TABLES_AFFECTING_OTHER_ITEMS = (
     MARKS,
@@ -54,12 +54,12 @@ WORK_MODEL_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (
 """The feature tables, keyed by item, that are watched for changes to the model of work."""
 
 
-def get_global_inputs(state: State) -> tuple[object, ...]:
+def get_state_parts_affecting_all_items(state: State) -> tuple[object, ...]:
     """Return the parts of the state that may affect every item. Compare them by identity."""
     return state.repositories, state.policy, state.files, TRACKED_MASTERS.of(state)
 
 
-def find_touched_items(before: State, payload: Payload | None) -> Iterable[IssueId]:
+def find_items_touched_by_log_entry(before: State, payload: Payload | None) -> Iterable[IssueId]:
     """Return the items that the log entry with ``payload`` may change, not counting the other ends of their links."""
     if isinstance(payload, Decided) and payload.facts:
         return filter(None, (keys.parse_item_key(read.key) for read in payload.based_on))
@@ -104,14 +104,14 @@ def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
     statements = (state.statements[origin] for origin in state.origins_of.get(item, ()))
     blocking_statements = [statement for statement in statements if statement.blockers]
     return (
-        _collect_basic_fields(item, state),
+        _collect_item_state_title_and_times(item, state),
         rows,
         (item, BLOCKED_LABEL) in state.own,
         blocking_statements,
     )
 
 
-def _collect_basic_fields(item: IssueId, state: State) -> object:
+def _collect_item_state_title_and_times(item: IssueId, state: State) -> object:
     """Return the item's state, title, day of last activity and time of last state change, or None if it is unknown."""
     snapshot = state.items.get(item)
     return snapshot and (
@@ -122,15 +122,15 @@ def _collect_basic_fields(item: IssueId, state: State) -> object:
     )
 
 
-def compute_display_fingerprint(item: IssueId, work: Work) -> object:
+def compute_display_fingerprint(item: IssueId, work: WorkModel) -> object:
     """Return a comparable value of what a list of work shows about ``item``.
 
     It leaves out what :func:`compute_graph_fingerprint` covers.
     """
-    return _collect_basic_fields(item, work.state), work.explain_status(item)
+    return _collect_item_state_title_and_times(item, work.state), work.explain_status(item)
 
 
-def compute_graph_fingerprint(item: IssueId, work: Work) -> object:
+def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
     """Return a comparable value of everything about ``item`` that the status or rank of another item can depend on."""
     state = work.state
     neighbours = work.get_neighbours(item)
@@ -154,33 +154,40 @@ def compute_graph_fingerprint(item: IssueId, work: Work) -> object:
             work.find_dropped_ancestors(item),
         ),
         (
-            work.find_predecessors(item),
+            work.find_predecessors_in_plan_order(item),
             [*work.find_stated_parents(item)],
-            find_items_tied_to_pull(item, work),
+            find_items_that_pull_solves_or_mentions(item, work),
         ),
         (
             work.find_stated_dependencies(item),
             work.find_direct_dependencies(item),
             work.find_unmet_dependencies(item),
         ),
-        ([*work.find_blocker_references(item)], work.list_unresolved_references(item)),
-        (PLAN_ENTRIES.of(state).get(item), work.list_entries(item), BRANCHES.of(state).get(item)),
-        (work.find_blockers(item), _list_joined_runs(item, work)),
+        (
+            [*work.find_possibly_unresolved_blocker_references(item)],
+            work.list_unresolved_blocker_references(item),
+        ),
+        (
+            PLAN_ENTRIES.of(state).get(item),
+            work.list_plan_work_entries(item),
+            BRANCHES.of(state).get(item),
+        ),
+        (work.find_blockers(item), _list_plans_whose_joint_run_contains_item(item, work)),
     )
 
 
-def _list_joined_runs(item: IssueId, work: Work) -> list[IssueId]:
+def _list_plans_whose_joint_run_contains_item(item: IssueId, work: WorkModel) -> list[IssueId]:
     """List the plans whose joint run contains all open work of ``item``."""
     if not (members := JOINT_RUN_MEMBERS.of(work.state)):
         return []
     plans = {members[piece].plan for piece in work.list_leaf_items(item) if piece in members}
-    return sorted(plan for plan in plans if work.has_joined_run(item, plan))
+    return sorted(plan for plan in plans if work.is_work_on_joint_run_branches(item, plan))
 
 
 def find_affected_items(
     changed_items: Mapping[IssueId, bool],
     get_old_fingerprint: Callable[[IssueId], object],
-    work: Work,
+    work: WorkModel,
 ) -> dict[IssueId, bool]:
     """Return the items whose status may be different now that ``changed_items`` have changed.
 
@@ -200,7 +207,7 @@ def find_affected_items(
     return {item: False for item in changed_items if work.sees(item.repo)} | affected_items
 
 
-def _find_directly_affected_items(item: IssueId, work: Work) -> Iterator[IssueId]:
+def _find_directly_affected_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items whose status may change directly when the graph fingerprint of ``item`` changes."""
     neighbours = work.get_neighbours(item)
     for ends in (
@@ -220,18 +227,18 @@ def _find_directly_affected_items(item: IssueId, work: Work) -> Iterator[IssueId
     ):
         yield from ends
     if neighbours.duplicates:
-        yield from work.list_inheriting_parts(item)
+        yield from work.list_parts_inheriting_blockers(item)
     yield from (*neighbours.implements, *neighbours.implemented_by)
     member = JOINT_RUN_MEMBERS.of(work.state).get(item)
     yield from list_pull_members(member.pull if member and member.pull else item, work.state)
     for alias in work.list_item_and_duplicates(item):
         for dependent in work.find_possible_dependents(alias):
             # Whether the parts of a dependent are blocked also depends on what ``item`` belongs to.
-            yield from (dependent, *work.list_inheriting_parts(dependent))
+            yield from (dependent, *work.list_parts_inheriting_blockers(dependent))
     yield from (end for link in neighbours.unconfirmed for end in (link.source, link.target))
 
 
-def list_source_repositories(item: IssueId, work: Work) -> list[RepoId]:
+def list_repositories_affecting_item_status(item: IssueId, work: WorkModel) -> list[RepoId]:
     """List the repositories of ``item``, of its plans and pull requests, and of the dependencies of it and its plans.
 
     A dependency that is done counts too, since it may have been reopened.

@@ -14,7 +14,7 @@ from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.graph import Graph
 
 
-class Closer(Enum):
+class IssueClosingOutcome(Enum):
     """Who closes an issue when a pull request is merged, or why nobody does."""
 
     GITHUB = "github"
@@ -32,11 +32,11 @@ class Closer(Enum):
     @property
     def closes_issue(self) -> bool:
         """Whether the merge leads to the issue being closed."""
-        return self in (Closer.GITHUB, Closer.ECOS)
+        return self in (IssueClosingOutcome.GITHUB, IssueClosingOutcome.ECOS)
 
 
-class ClosingModel(Protocol):
-    """The part of ``Work`` that this module needs."""
+class WorkModelForClosing(Protocol):
+    """The part of ``WorkModel`` that this module needs."""
 
     state: State
 
@@ -46,10 +46,12 @@ class ClosingModel(Protocol):
     @property
     def masters(self) -> frozenset[IssueId]: ...
 
-    def find_open_work(self, item: IssueId) -> tuple[IssueId, ...]: ...
+    def find_open_child_work_items(self, item: IssueId) -> tuple[IssueId, ...]: ...
 
 
-def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, Closer]:
+def determine_how_pull_closes_issues(
+    pull: IssueId, work: WorkModelForClosing
+) -> dict[IssueId, IssueClosingOutcome]:
     """Map each open issue that ``pull`` is meant to close to who closes it on merge, or to why it stays open.
 
     These are the issues that the description of ``pull`` closes, those whose claim holder named ``pull`` in
@@ -61,7 +63,7 @@ def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, 
     statement = state.statements.get(Origin(pull))
     if branches is None:
         return {}
-    closers: dict[IssueId, Closer] = {}
+    closers: dict[IssueId, IssueClosingOutcome] = {}
     stated_evidence = statement.evidence if statement else ()
     for evidence in stated_evidence:
         issue = evidence.link.target
@@ -72,19 +74,19 @@ def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, 
         ):
             continue
         if branches.base:
-            closers[issue] = Closer.SIDE_BRANCH
+            closers[issue] = IssueClosingOutcome.SIDE_BRANCH
         elif evidence.keyword:
-            closers[issue] = Closer.GITHUB
+            closers[issue] = IssueClosingOutcome.GITHUB
         else:
-            closers[issue] = determine_closer_without_keyword(issue, work)
+            closers[issue] = determine_closer_without_github_keyword(issue, work)
     for issue in list_issues_closed_by(pull, state):
         was_reported_done = is_declared_by_done(Link(pull, Relation.CLOSES, issue), state)
         if (
             was_reported_done
             and _is_visible_open_issue(issue, work)
-            and closers.get(issue) is not Closer.GITHUB
+            and closers.get(issue) is not IssueClosingOutcome.GITHUB
         ):
-            closers[issue] = Closer.ECOS
+            closers[issue] = IssueClosingOutcome.ECOS
     closers = {
         issue: closer
         for issue, closer in closers.items()
@@ -92,11 +94,14 @@ def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, 
     }
     for issue in list_pull_members(pull, state):
         if _is_visible_open_issue(issue, work):
-            closers.setdefault(issue, Closer.SIDE_BRANCH if branches.base else Closer.ECOS)
+            closers.setdefault(
+                issue,
+                IssueClosingOutcome.SIDE_BRANCH if branches.base else IssueClosingOutcome.ECOS,
+            )
     return closers
 
 
-def list_issues_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
+def list_issues_pull_is_said_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
     """List the issues that ``pull`` is said to close, even if only an author without triage rights says so.
 
     The pull request waits for the blockers of these issues.
@@ -111,18 +116,20 @@ def list_issues_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
     )
 
 
-def determine_closer_without_keyword(issue: IssueId, work: ClosingModel) -> Closer:
+def determine_closer_without_github_keyword(
+    issue: IssueId, work: WorkModelForClosing
+) -> IssueClosingOutcome:
     """Return who closes ``issue`` if a description asks for that in words that GitHub does not recognize."""
     repository = work.state.repositories[issue.repo]
-    if issue in work.masters or work.find_open_work(issue):
-        return Closer.PLAN
+    if issue in work.masters or work.find_open_child_work_items(issue):
+        return IssueClosingOutcome.PLAN
     may_close = repository.installation is not None and should_close_issues(
         work.state, repository.snapshot
     )
-    return Closer.ECOS if may_close else Closer.WORDS
+    return IssueClosingOutcome.ECOS if may_close else IssueClosingOutcome.WORDS
 
 
-def _is_visible_open_issue(item: IssueId, work: ClosingModel) -> bool:
+def _is_visible_open_issue(item: IssueId, work: WorkModelForClosing) -> bool:
     snapshot = work.state.items.get(item) if work.sees(item.repo) else None
     return (
         snapshot is not None

@@ -11,12 +11,12 @@ from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.endings import get_end_reason, is_done, is_dropped
-from bot.work.graph import Graph, find_reachable, list_proofs_from_source
+from bot.work.graph import Graph, find_reachable, list_proofs_written_in_source_item
 from bot.work.reasons import STATUS_BY_REASON, Status
 from bot.work.references import (
     BlockerReference,
-    is_text_waived,
-    read_blocker_references,
+    are_unresolved_references_in_text_waived,
+    read_possibly_unresolved_blocker_references,
 )
 
 
@@ -56,7 +56,7 @@ class DependencyGraph(Graph):
         self._final_statuses: dict[IssueId, Status | None] = {}
 
     @property
-    def consulted_items(self) -> Collection[IssueId]:
+    def items_read_so_far(self) -> Collection[IssueId]:
         """The items that were read for the queries so far, and on which their results therefore depend."""
         return self._neighbours.keys() | self._final_statuses
 
@@ -110,7 +110,7 @@ class DependencyGraph(Graph):
                 queue += new_ancestors
         return ancestors
 
-    def list_inheriting_parts(self, item: IssueId) -> list[IssueId]:
+    def list_parts_inheriting_blockers(self, item: IssueId) -> list[IssueId]:
         """List the items that inherit blockers directly from ``item``: its parts, and the parts of its duplicates."""
         return [
             part
@@ -123,16 +123,19 @@ class DependencyGraph(Graph):
         its ancestors.
         """
         if (dependencies := self._dependencies.get(item)) is None:
-            stated = self._resolve_dependencies(item, self.find_stated_dependencies(item))
-            dependencies = self._dependencies[item] = (*stated, *self._infer_dependencies(item))
+            stated = self._build_dependencies_from_links(item, self.find_stated_dependencies(item))
+            dependencies = self._dependencies[item] = (
+                *stated,
+                *self._infer_dependencies_from_plan_order(item),
+            )
         return dependencies
 
-    def _infer_dependencies(self, item: IssueId) -> Iterator[Dependency]:
+    def _infer_dependencies_from_plan_order(self, item: IssueId) -> Iterator[Dependency]:
         """Yield a dependency on each item that the order of a plan puts right before ``item``.
 
         A dropped item is skipped, and the items before it take its place.
         """
-        candidates = sorted(self.find_predecessors(item).items())
+        candidates = sorted(self.find_predecessors_in_plan_order(item).items())
         if not candidates:
             return
         # An inference gives way to `/ecos unlink`, and to any statement about the two items.
@@ -150,7 +153,7 @@ class DependencyGraph(Graph):
                 continue
             seen.update((named, target))
             if self.get_final_status(target) is Status.DROPPED:
-                candidates += sorted(self.find_predecessors(named).items())
+                candidates += sorted(self.find_predecessors_in_plan_order(named).items())
             else:
                 yield Dependency(item, target, named, precedence.link, precedence.words)
 
@@ -159,11 +162,11 @@ class DependencyGraph(Graph):
 
         def find_next_items(earlier: IssueId) -> Iterable[IssueId]:
             should_continue = earlier == item or self.get_final_status(earlier) is Status.DROPPED
-            return self.find_successors(earlier) if should_continue else ()
+            return self.find_successors_in_plan_order(earlier) if should_continue else ()
 
         return {*self.find_stated_dependents(item), *find_reachable(item, find_next_items)}
 
-    def _resolve_dependencies(
+    def _build_dependencies_from_links(
         self, item: IssueId, stated_links: Mapping[IssueId, Link]
     ) -> tuple[Dependency, ...]:
         """Turn the ``stated_links`` of ``item`` into dependencies, replacing each duplicate by its original.
@@ -173,7 +176,7 @@ class DependencyGraph(Graph):
         """
         if not stated_links:
             return ()
-        exempt_ancestors = self._find_exempt_ancestors(item)
+        exempt_ancestors = self._find_ancestors_never_waited_for(item)
         dependencies = dict[IssueId, Dependency]()
         required = (
             other
@@ -198,18 +201,20 @@ class DependencyGraph(Graph):
         """
         if link.relation is Relation.DEPENDS_ON and link.source == item:
             return self._has_done_alternative(link, item)
-        for _, entry in self.find_entries_for_item(item):
+        for _, entry in self.find_plan_entries_naming_item(item):
             alternative_groups = (group for group in entry.alternatives if named in group)
             alternatives = (
                 other for group in alternative_groups for other in group if self.sees(other.repo)
             )
-            if named in entry.requires and not any(map(self._counts_as_done, alternatives)):
+            if named in entry.requires and not any(
+                map(self._is_item_or_its_original_done, alternatives)
+            ):
                 return False
         direct_link = self.get_neighbours(item).needs.get(named)
         return (
             self._has_done_alternative(direct_link, item)
             if direct_link
-            else not self._counts_as_done(named)
+            else not self._is_item_or_its_original_done(named)
         )
 
     def _has_done_alternative(self, link: Link, item: IssueId) -> bool:
@@ -228,7 +233,7 @@ class DependencyGraph(Graph):
             for proof in self.state.links[other].active_proofs
             if proof.either
         }
-        proofs = (*record.confirming_proofs, *list_proofs_from_source(link, self.state))
+        proofs = (*record.confirming_proofs, *list_proofs_written_in_source_item(link, self.state))
         has_alternative_everywhere = all(
             (proof.origin, proof.either) in done_alternatives for proof in proofs
         )
@@ -236,11 +241,14 @@ class DependencyGraph(Graph):
             self.resolve_duplicate(link.target), self.state
         )
 
-    def _find_exempt_ancestors(self, item: IssueId) -> Collection[IssueId]:
+    def _find_ancestors_never_waited_for(self, item: IssueId) -> Collection[IssueId]:
         """Return the ancestors that ``item`` never waits for, even if a dependency on them is stated.
 
-        A pull request has none unless its own description says "Part of". Otherwise a comment could make its
-        check pass. An ancestor that is only inferred cancels no dependency.
+        For a pull request, these are all its ancestors, inferred ones too, but only if its own description
+        confirms a "Part of" link. Otherwise it has none, since a comment could then make its check pass.
+
+        For an issue, an ancestor that is only inferred from a plan entry is left out, and so cancels no
+        dependency. If that ancestor was closed as a duplicate, its original is still included.
         """
         snapshot = self.state.items.get(item)
         origin = Origin(item)
@@ -264,9 +272,9 @@ class DependencyGraph(Graph):
 
     def is_blocked(self, item: IssueId) -> bool:
         """Return whether ``item`` has a blocker, or an unresolved reference to one. The item may be on hold as well."""
-        return bool(self.find_blockers(item) or self.list_unresolved_references(item))
+        return bool(self.find_blockers(item) or self.list_unresolved_blocker_references(item))
 
-    def list_unresolved_references(self, item: IssueId) -> list[BlockerReference]:
+    def list_unresolved_blocker_references(self, item: IssueId) -> list[BlockerReference]:
         """List the references to blockers of ``item`` that this viewer cannot resolve to an item.
 
         Waived references are left out, and an item that is not open has none.
@@ -275,22 +283,26 @@ class DependencyGraph(Graph):
             return []
         return [
             reference
-            for reference in self.find_blocker_references(item)
+            for reference in self.find_possibly_unresolved_blocker_references(item)
             if reference.is_unresolved(self.sees)
-            and not is_text_waived(item, reference.origin, self.state)
+            and not are_unresolved_references_in_text_waived(item, reference.origin, self.state)
         ]
 
-    def find_blocker_references(self, item: IssueId) -> Iterator[BlockerReference]:
+    def find_possibly_unresolved_blocker_references(
+        self, item: IssueId
+    ) -> Iterator[BlockerReference]:
         """Yield the references to blockers of ``item`` and of its open ancestors that some viewer cannot resolve."""
         ancestors = filter(self.is_open, self.find_ancestors(item)) if self.is_linked(item) else ()
         for dependent in (item, *ancestors):
             if dependent not in self._references:
                 self._references[dependent] = tuple(
-                    read_blocker_references(dependent, self, self._counts_as_done)
+                    read_possibly_unresolved_blocker_references(
+                        dependent, self, self._is_item_or_its_original_done
+                    )
                 )
             yield from self._references[dependent]
 
-    def _counts_as_done(self, item: IssueId) -> bool:
+    def _is_item_or_its_original_done(self, item: IssueId) -> bool:
         """Return whether ``item`` is done or, if it was closed as a duplicate, whether its original is done."""
         return is_done(self.resolve_duplicate(item), self.state)
 
@@ -361,7 +373,7 @@ class DependencyGraph(Graph):
             *(duplicate for duplicate in duplicates if self.resolve_duplicate(duplicate) == item),
         )
 
-    def list_blocked_items(self, item: IssueId) -> list[IssueId]:
+    def list_items_blocked_by(self, item: IssueId) -> list[IssueId]:
         """List the open items that ``item`` blocks, including the parts that inherit the blocker from them."""
         candidates = {
             other
@@ -369,7 +381,7 @@ class DependencyGraph(Graph):
             for other in self.find_possible_dependents(alias)
         }
         for candidate in [*candidates]:
-            candidates.update(find_reachable(candidate, self.list_inheriting_parts))
+            candidates.update(find_reachable(candidate, self.list_parts_inheriting_blockers))
         return sorted(
             candidate
             for candidate in candidates

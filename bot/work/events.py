@@ -5,20 +5,20 @@ from functools import partial
 
 from bot.frozen import dataclass
 from bot.record.link import Link
-from bot.state.events import Transition
+from bot.state.events import StateTransition
 from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.changes import (
     compute_graph_fingerprint,
     find_affected_items,
     find_changed_items,
-    find_touched_items,
+    find_items_touched_by_log_entry,
 )
 from bot.work.dependencies import Dependency
 from bot.work.ranking import is_in_backlog
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
-from bot.work.references import BlockerReference, is_text_waived
-from bot.work.status import Work, build_work_for_readers
+from bot.work.references import BlockerReference, are_unresolved_references_in_text_waived
+from bot.work.status import WorkModel, build_work_for_readers
 from bot.work.viewers import ViewerGroup, group_viewers
 
 BlockerPath = tuple[IssueId, Link]
@@ -42,7 +42,9 @@ class BlockingChange:
     """The item's other paths to blockers, each as its blocker and the further repositories that a viewer must see."""
     viewers: ViewerGroup
 
-    def compute_excluding_groups(self, *, same_blocker: bool = False) -> tuple[RepoSet, ...] | None:
+    def compute_repo_groups_that_suppress_event(
+        self, *, same_blocker: bool = False
+    ) -> tuple[RepoSet, ...] | None:
         """Return the groups of repositories for an event's ``unless_all``, or None if no viewer would get the event.
 
         A viewer who sees another path to a blocker gets no event. With ``same_blocker``, only other paths to
@@ -51,12 +53,12 @@ class BlockingChange:
         groups = {
             repos for blocker, repos in self.others if blocker == self.blocker or not same_blocker
         }
-        groups.update(self.viewers.excluding_groups)
+        groups.update(self.viewers.unseen_repos_as_single_groups)
         return tuple(sorted(groups, key=sorted)) if all(groups) else None
 
 
 @dataclass(frozen=True, slots=True)
-class Opening:
+class BecameReady:
     """The change that makes ``item`` ready, for viewers who see all of ``repos`` and no whole group of
     ``unless_all``.
     """
@@ -72,8 +74,8 @@ class Opening:
 class WorkTransition:
     """The model of work before and after one log entry, for a viewer who sees everything."""
 
-    before: Work
-    after: Work
+    before: WorkModel
+    after: WorkModel
     items: dict[IssueId, bool]
     """The items that the entry may affect, as :func:`find_affected_items` returns them, sorted."""
 
@@ -117,17 +119,17 @@ class WorkTransition:
                 )
                 current_paths ^= {path}
 
-    def find_newly_ready_items(self) -> Iterator[Opening]:
+    def find_newly_ready_items(self) -> Iterator[BecameReady]:
         """Yield the changes by which items have become ready. For each item, at most one of them applies to
         each viewer.
         """
         for item in self.items:
-            for viewers, excluding_groups in self._find_ready_viewers(item):
+            for viewers, excluding_groups in self._find_viewers_for_whom_item_is_ready(item):
                 for obstacle, repos in _list_obstacles_to_readiness(
                     item, self.before, self.after, viewers
                 ):
                     if not any(group <= repos for group in excluding_groups):
-                        yield Opening(
+                        yield BecameReady(
                             item,
                             obstacle,
                             repos | viewers.seen,
@@ -135,14 +137,16 @@ class WorkTransition:
                         )
                         excluding_groups.add(repos)
 
-    def announce_ready(self, item: IssueId) -> Iterator[Opening]:
-        """Yield an ``Opening`` for all viewers to whom ``item`` is ready after the entry, even if it was
+    def announce_ready(self, item: IssueId) -> Iterator[BecameReady]:
+        """Yield an ``BecameReady`` for all viewers to whom ``item`` is ready after the entry, even if it was
         ready before.
         """
-        for viewers, excluding_groups in self._find_ready_viewers(item):
-            yield Opening(item, None, viewers.seen, tuple(sorted(excluding_groups, key=sorted)))
+        for viewers, excluding_groups in self._find_viewers_for_whom_item_is_ready(item):
+            yield BecameReady(item, None, viewers.seen, tuple(sorted(excluding_groups, key=sorted)))
 
-    def _find_ready_viewers(self, item: IssueId) -> Iterator[tuple[ViewerGroup, set[RepoSet]]]:
+    def _find_viewers_for_whom_item_is_ready(
+        self, item: IssueId
+    ) -> Iterator[tuple[ViewerGroup, set[RepoSet]]]:
         """Yield each group of viewers to whom ``item`` is ready after the entry, with the exceptions.
 
         The exceptions are groups of repositories. The item is not ready for a viewer who sees a whole such
@@ -156,7 +160,7 @@ class WorkTransition:
                 for _, repos in _list_obstacles_to_readiness(item, self.after, self.before, viewers)
             }
             if all(excluding_groups):
-                yield viewers, excluding_groups.union(viewers.excluding_groups)
+                yield viewers, excluding_groups.union(viewers.unseen_repos_as_single_groups)
 
     def _group_viewers(self, item: IssueId) -> list[ViewerGroup]:
         """Group the viewers by which blocker references of ``item`` they can resolve, before and after the entry."""
@@ -166,10 +170,10 @@ class WorkTransition:
         )
 
 
-_LAST_TRANSITION_CACHE: list[tuple[Transition, WorkTransition]] = []
+_LAST_TRANSITION_CACHE: list[tuple[StateTransition, WorkTransition]] = []
 
 
-def compute_work_transition(step: Transition) -> WorkTransition:
+def compute_work_transition(step: StateTransition) -> WorkTransition:
     """Return the model of work before and after the log entry of ``step``, with the items that the entry affects.
 
     The last result is cached, since several features ask about the same entry in a row.
@@ -178,7 +182,7 @@ def compute_work_transition(step: Transition) -> WorkTransition:
         before = build_work_for_readers(step.before, None)
         after = build_work_for_readers(step.after, None)
         changed_items = find_changed_items(
-            find_touched_items(step.before, step.payload), step.before, step.after
+            find_items_touched_by_log_entry(step.before, step.payload), step.before, step.after
         )
         items = dict(
             sorted(
@@ -192,7 +196,7 @@ def compute_work_transition(step: Transition) -> WorkTransition:
 
 
 def _list_obstacles_to_readiness(
-    item: IssueId, work: Work, other_work: Work, viewers: ViewerGroup
+    item: IssueId, work: WorkModel, other_work: WorkModel, viewers: ViewerGroup
 ) -> list[tuple[IssueId | None, RepoSet]]:
     """List the items that keep ``item`` from being ready, each with the further repositories needed to know of that.
 
@@ -223,14 +227,14 @@ def _list_obstacles_to_readiness(
 
 
 def _find_blocker_paths(
-    item: IssueId, work: Work, other_work: Work, viewers: ViewerGroup
+    item: IssueId, work: WorkModel, other_work: WorkModel, viewers: ViewerGroup
 ) -> dict[BlockerPath, RepoSet]:
     """Map each path from ``item`` to a blocker to the repositories that a viewer must see to know that it blocks."""
     paths = {
         (path.item, path.link): frozenset(
             (
                 *_find_repos_on_dependency_path(item, path, work),
-                *_find_exempting_repos(item, path, other_work),
+                *_find_parent_chain_repos_that_cancel_dependency(item, path, other_work),
             )
         )
         for path in work.find_own_and_inherited_dependencies(item)
@@ -244,16 +248,18 @@ def _find_blocker_paths(
     return {path: repos for path, repos in paths.items() if repos.isdisjoint(viewers.unseen)}
 
 
-def _list_unwaived_references(item: IssueId, work: Work) -> list[BlockerReference]:
-    references = work.find_blocker_references(item)
+def _list_unwaived_references(item: IssueId, work: WorkModel) -> list[BlockerReference]:
+    references = work.find_possibly_unresolved_blocker_references(item)
     return [
         reference
         for reference in references
-        if not is_text_waived(item, reference.origin, work.state)
+        if not are_unresolved_references_in_text_waived(item, reference.origin, work.state)
     ]
 
 
-def _find_exempting_repos(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
+def _find_parent_chain_repos_that_cancel_dependency(
+    item: IssueId, dependency: Dependency, work: WorkModel
+) -> Iterator[RepoId]:
     """If one end of ``dependency`` is part of the other, so that it does not block, yield the repositories
     between them.
     """
@@ -266,7 +272,9 @@ def _find_exempting_repos(item: IssueId, dependency: Dependency, work: Work) -> 
             return
 
 
-def _find_repos_up_to_ancestor(part: IssueId, ancestor: IssueId, work: Work) -> Iterator[RepoId]:
+def _find_repos_up_to_ancestor(
+    part: IssueId, ancestor: IssueId, work: WorkModel
+) -> Iterator[RepoId]:
     """Yield the repository of each ancestor on the chain from ``ancestor`` down to ``part``, excluding
     ``part`` itself.
     """
@@ -276,7 +284,7 @@ def _find_repos_up_to_ancestor(part: IssueId, ancestor: IssueId, work: Work) -> 
 
 
 def _find_repos_on_dependency_path(
-    item: IssueId, dependency: Dependency, work: Work
+    item: IssueId, dependency: Dependency, work: WorkModel
 ) -> Iterator[RepoId]:
     """Yield the repositories of all items through which ``item`` has ``dependency``."""
     link = dependency.link

@@ -11,10 +11,10 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof, State
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
-from bot.work.listing import PlanListing, read_listing
+from bot.work.listing import PlanEntryListing, build_plan_entry_listing
 from bot.work.neighbours import LinkedItems, Neighbours
 from bot.work.pulls import has_pull_as_parent, is_valid_implementation_link, may_be_parent
-from bot.work.sequence import PlanSequence, Precedence, read_sequence
+from bot.work.sequence import PlanOrderEvidence, PlanSequence, build_order_of_plan_parts
 
 _NEIGHBOUR_FIELDS_BY_RELATION = {
     Relation.PART_OF: ("parents", "parts"),
@@ -42,13 +42,13 @@ class Graph:
         self.sees = sees
         self._entries = PLAN_ENTRIES.of(state)
         self._neighbours: dict[IssueId, Neighbours] = {}
-        self._listings: dict[IssueId, PlanListing] = {}
+        self._listings: dict[IssueId, PlanEntryListing] = {}
         self._sequences: dict[IssueId, PlanSequence] = {}
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
         self.progress_cache: dict[IssueId, Any] = {}
         """The cache of :func:`bot.work.plan.compute_progress`."""
 
-    def reuse_cache(self, earlier: "Graph", changed_items: Iterable[IssueId]) -> None:
+    def take_over_neighbour_cache(self, earlier: "Graph", changed_items: Iterable[IssueId]) -> None:
         """Take over the cached neighbours of ``earlier``, a graph for the same viewer, except those of
         ``changed_items``.
         """
@@ -79,18 +79,18 @@ class Graph:
         """Return whether the state has any link at ``item``."""
         return self.get_neighbours(item) is not _NO_NEIGHBOURS
 
-    def list_entries(self, plan: IssueId) -> Sequence[PlanEntry]:
+    def list_plan_work_entries(self, plan: IssueId) -> Sequence[PlanEntry]:
         """Return the entries of ``plan`` that count as work.
 
         They name only visible items whose mention is confirmed, and the parts that a split filed for them or
         whose title matches their words.
         """
-        return self.get_listing(plan).entries
+        return self.get_plan_entry_listing(plan).entries
 
     def find_parts(self, item: IssueId) -> LinkedItems:
         """Return the direct parts of ``item``: those with a "part of" link, and those that its entries list."""
         neighbours = self.get_neighbours(item)
-        listed_items = self.get_listing(item).requires
+        listed_items = self.get_plan_entry_listing(item).requires
         if not listed_items:
             return neighbours.parts
         return {part: neighbours.named[part] for part in listed_items} | {**neighbours.parts}
@@ -102,11 +102,13 @@ class Graph:
             return neighbours.parents
         naming_plans = neighbours.named_by.items()
         listing_plans = {
-            plan: link for plan, link in naming_plans if item in self.get_listing(plan).requires
+            plan: link
+            for plan, link in naming_plans
+            if item in self.get_plan_entry_listing(plan).requires
         }
         return listing_plans | {**neighbours.parents}
 
-    def find_work_items(self, item: IssueId) -> LinkedItems:
+    def find_child_work_items(self, item: IssueId) -> LinkedItems:
         """Return the direct work of ``item``: its parts, the items that implement it, and the items that it
         coordinates.
         """
@@ -115,7 +117,9 @@ class Graph:
         return {**other_work, **parts} if other_work else parts
 
     def find_containing_items(self, item: IssueId) -> LinkedItems:
-        """Return the items whose direct work includes ``item``. This is the inverse of :meth:`find_work_items`."""
+        """Return the items whose direct work includes ``item``. This is the inverse of
+        :meth:`find_child_work_items`.
+        """
         parents = self.find_parents(item)
         served_items = self.get_neighbours(item).serves
         return {**served_items, **parents} if served_items else parents
@@ -138,7 +142,7 @@ class Graph:
         neighbours = self.get_neighbours(item)
         dependencies = neighbours.needs
         for plan in neighbours.named_by:
-            if listed_dependencies := self.get_listing(plan).requires.get(item):
+            if listed_dependencies := self.get_plan_entry_listing(plan).requires.get(item):
                 links = self.state.links
                 dependencies = {**listed_dependencies} | {
                     target: link
@@ -161,24 +165,24 @@ class Graph:
         for parent in self.find_parents(item):
             if (
                 parent in self.get_neighbours(item).parents
-                or item in self.get_listing(parent).stated
+                or item in self.get_plan_entry_listing(parent).stated
             ):
                 yield parent
 
-    def find_entries_for_item(self, item: IssueId) -> Iterator[tuple[IssueId, PlanEntry]]:
+    def find_plan_entries_naming_item(self, item: IssueId) -> Iterator[tuple[IssueId, PlanEntry]]:
         """Yield each plan entry that names ``item`` as its work, with its plan.
 
         The entries are as the description has them, not filtered for this viewer.
         """
         for plan in sorted(self.get_neighbours(item).named_by):
-            for entry in self.get_listing(plan).naming.get(item, ()):
+            for entry in self.get_plan_entry_listing(plan).naming.get(item, ()):
                 yield plan, entry
 
-    def find_predecessors(self, item: IssueId) -> Mapping[IssueId, Precedence]:
+    def find_predecessors_in_plan_order(self, item: IssueId) -> Mapping[IssueId, PlanOrderEvidence]:
         """Return the items that the order of a plan puts right before ``item``."""
-        predecessors: dict[IssueId, Precedence] = {}
+        predecessors: dict[IssueId, PlanOrderEvidence] = {}
         for plan in sorted(self.find_parents(item), reverse=True):
-            sequence = self.get_sequence(plan)
+            sequence = self.get_order_of_plan_parts(plan)
             if earlier_parts := sequence.predecessors.get(item):
                 # What is stated to wait for ``item`` cannot come before it, nor can what follows that.
                 later_parts = sequence.find_later_parts(self.find_stated_dependents(item))
@@ -187,18 +191,18 @@ class Graph:
                 )
         return predecessors
 
-    def find_successors(self, item: IssueId) -> Iterator[IssueId]:
+    def find_successors_in_plan_order(self, item: IssueId) -> Iterator[IssueId]:
         """Yield the items that the order of a plan puts right after ``item``.
 
-        This is the inverse of :meth:`find_predecessors`.
+        This is the inverse of :meth:`find_predecessors_in_plan_order`.
         """
         for plan in self.find_parents(item):
-            yield from self.get_sequence(plan).successors.get(item, ())
+            yield from self.get_order_of_plan_parts(plan).successors.get(item, ())
 
-    def get_sequence(self, plan: IssueId) -> PlanSequence:
+    def get_order_of_plan_parts(self, plan: IssueId) -> PlanSequence:
         """Return the order that ``plan`` gives its own parts. The result is cached."""
         if (sequence := self._sequences.get(plan)) is None:
-            sequence = self._sequences[plan] = read_sequence(plan, self)
+            sequence = self._sequences[plan] = build_order_of_plan_parts(plan, self)
         return sequence
 
     def find_items_with_dependencies(self) -> set[IssueId]:
@@ -219,7 +223,8 @@ class Graph:
         """Return the items that are stated to depend on ``item``, by links and by plan entries."""
         neighbours = self.get_neighbours(item)
         listed_dependents = (
-            self.get_listing(plan).required_by.get(item, ()) for plan in neighbours.named_by
+            self.get_plan_entry_listing(plan).required_by.get(item, ())
+            for plan in neighbours.named_by
         )
         return (
             {*neighbours.needed_by}.union(*listed_dependents)
@@ -254,7 +259,7 @@ class Graph:
                 field_names = None
             if field_names and record.is_confirmed:
                 neighbours_by_field[field_names[0] if is_outward else field_names[1]][other] = link
-            elif field_names and list_proofs_from_source(link, self.state):
+            elif field_names and list_proofs_written_in_source_item(link, self.state):
                 unconfirmed.append(link)
             if (
                 item_has_entries
@@ -270,14 +275,14 @@ class Graph:
                 neighbours_by_field["named_by"][other] = link
         return Neighbours(**neighbours_by_field, unconfirmed=unconfirmed)
 
-    def get_listing(self, plan: IssueId) -> PlanListing:
+    def get_plan_entry_listing(self, plan: IssueId) -> PlanEntryListing:
         """Return what the description of ``plan`` lists, as far as it counts for this viewer. The result is cached."""
         if (listing := self._listings.get(plan)) is None:
-            listing = self._listings[plan] = read_listing(plan, self)
+            listing = self._listings[plan] = build_plan_entry_listing(plan, self)
         return listing
 
 
-def list_proofs_from_source(link: Link, state: State) -> list[Proof]:
+def list_proofs_written_in_source_item(link: Link, state: State) -> list[Proof]:
     """List the proofs of ``link`` that come from its source item and that nobody overruled.
 
     These are the proofs in the source's description and, for a pull request's dependency, those in its

@@ -4,10 +4,10 @@ from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.vocabulary import IssueId
 from bot.work.plan import find_contained_work
 from bot.work.reasons import ReasonKind
-from bot.work.status import Work, build_work_for_readers, is_workable
+from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
 
 
-def map_issues_to_joint_plans(work: Work) -> dict[IssueId, IssueId]:
+def map_issues_to_joint_plans(work: WorkModel) -> dict[IssueId, IssueId]:
     """Map each open issue of a plan with an active joint run to that plan.
 
     An issue that is in two such plans belongs to the one with the lower id.
@@ -15,26 +15,29 @@ def map_issues_to_joint_plans(work: Work) -> dict[IssueId, IssueId]:
     state = work.state
     plans: dict[IssueId, IssueId] = {}
     for plan, joint_run in sorted(JOINT_RUNS.of(state).items()):
-        if joint_run.is_ended or not is_workable(plan, state):
+        if joint_run.is_ended or not is_open_issue_in_served_repo(plan, state):
             continue
         model = work if work.sees(plan.repo) else build_work_for_readers(state, None)
         for item in find_contained_work(plan, model):
-            if is_workable(item, state):
+            if is_open_issue_in_served_repo(item, state):
                 plans.setdefault(item, plan)
     return plans
 
 
-def can_begin_in_joint_run(issue: IssueId, plan: IssueId, work: Work) -> bool:
+def can_begin_in_joint_run(issue: IssueId, plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``issue`` is ready, or waits only for work that has already joined the joint run of ``plan``."""
     if any(
         reason.why not in (ReasonKind.WAITS, ReasonKind.ORDER)
         for reason in work.explain_status(issue).reasons
     ):
         return False
-    return all(work.has_joined_run(blocker.item, plan) for blocker in work.find_blockers(issue))
+    return all(
+        work.is_work_on_joint_run_branches(blocker.item, plan)
+        for blocker in work.find_blockers(issue)
+    )
 
 
-def list_unmerged_prerequisites(issue: IssueId, work: Work) -> list[IssueId]:
+def list_unmerged_prerequisites(issue: IssueId, work: WorkModel) -> list[IssueId]:
     """List the unmerged issues that ``issue`` builds on directly. A sub-plan is replaced by its open work."""
     return sorted(
         {

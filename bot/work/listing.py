@@ -14,7 +14,7 @@ from bot.work.neighbours import Neighbours
 
 
 @dataclass(slots=True)
-class PlanListing:
+class PlanEntryListing:
     """The entries of one plan's description as they count for a viewer, with indexes by item."""
 
     entries: list[PlanEntry] = field(default_factory=list)
@@ -37,7 +37,7 @@ class PlanListing:
     """For each item in ``requires``, the entries that name it, as stored. They may name hidden and missing items."""
 
 
-_EMPTY_LISTING = PlanListing()
+_EMPTY_LISTING = PlanEntryListing()
 
 
 class Links(Protocol):
@@ -54,7 +54,9 @@ class Links(Protocol):
     def get_neighbours(self, item: IssueId) -> Neighbours: ...
 
 
-def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> PlanListing:
+def build_plan_entry_listing(
+    plan: IssueId, graph: Links, *, as_master: bool = False
+) -> PlanEntryListing:
     """Read the entries of ``plan`` as they count for the viewer of ``graph``.
 
     With ``as_master``, read them as they will count once the plan is a master issue.
@@ -63,26 +65,26 @@ def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> Pla
     return (
         _EMPTY_LISTING
         if stored_entries is None
-        else _ListingReader(plan, stored_entries, graph).read(as_master=as_master)
+        else _PlanEntryListingBuilder(plan, stored_entries, graph).build(as_master=as_master)
     )
 
 
-class _ListingReader:
-    """Builds the ``PlanListing`` of one plan from its stored entries."""
+class _PlanEntryListingBuilder:
+    """Builds the ``PlanEntryListing`` of one plan from its stored entries."""
 
     def __init__(self, plan: IssueId, stored_entries: PlanEntries, graph: Links) -> None:
         self._plan = plan
         self._stored_entries = stored_entries
         self._graph = graph
         self._neighbours = graph.get_neighbours(plan)
-        self._listing = PlanListing()
+        self._listing = PlanEntryListing()
         statement = graph.state.statements.get(Origin(plan))
         stated_evidence = statement.evidence if statement else ()
         for evidence in stated_evidence:
             self._listing.mentioned.update((evidence.link.source, evidence.link.target))
 
-    def read(self, *, as_master: bool) -> PlanListing:
-        unnamed_parts = self._find_unnamed_parts()
+    def build(self, *, as_master: bool) -> PlanEntryListing:
+        unnamed_parts = self._find_parts_filed_for_or_matching_entries()
         has_steps = any(entry.step for entry in self._stored_entries.entries)
         counts_steps = has_steps and not self._tracks_work_in_separate_issues(unnamed_parts)
         for position, entry in enumerate(self._stored_entries.entries):
@@ -109,7 +111,7 @@ class _ListingReader:
             item
             for entry in self._stored_entries.entries
             for item in entry.items
-            if self._may_be_part(item, entry)
+            if self._is_listed_item_work_of_plan(item, entry)
         )
         other_items = filter(None, map(state.items.get, set(listed_items) - paired_parts))
         return any(item.kind is ItemKind.ISSUE for item in other_items)
@@ -120,7 +122,7 @@ class _ListingReader:
         """
         listing = self._listing
         named_items = self._neighbours.named
-        items = [item for item in entry.items if self._may_be_part(item, entry)]
+        items = [item for item in entry.items if self._is_listed_item_work_of_plan(item, entry)]
         dependencies = {
             item: named_items[item]
             for item in entry.requires
@@ -152,7 +154,7 @@ class _ListingReader:
         exists = item in self._listing.mentioned or item in self._graph.state.items
         return exists and self._graph.sees(item.repo)
 
-    def _find_unnamed_parts(self) -> Mapping[int, list[IssueId]]:
+    def _find_parts_filed_for_or_matching_entries(self) -> Mapping[int, list[IssueId]]:
         """Return the parts that belong to an entry without being named in it, by the position of the entry.
 
         These are the parts that a split filed for the entry, or whose title matches the entry's words.
@@ -185,7 +187,7 @@ class _ListingReader:
                 self._listing.matched.add(part)
         return parts_by_position
 
-    def _may_be_part(self, item: IssueId, entry: PlanEntry) -> bool:
+    def _is_listed_item_work_of_plan(self, item: IssueId, entry: PlanEntry) -> bool:
         """Return whether ``item``, which ``entry`` lists, is work of the plan. A list may also name the
         parent or siblings.
         """

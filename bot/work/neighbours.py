@@ -39,6 +39,6 @@ class Neighbours(NamedTuple):
     """The links that only their source item states, in a text written by somebody without triage rights."""
 
     @property
-    def solving_items(self) -> LinkedItems:
+    def closing_or_implementing_items(self) -> LinkedItems:
         """The items that close this one, and the pull requests that implement it."""
         return {**self.implemented_by, **self.closed_by} if self.implemented_by else self.closed_by

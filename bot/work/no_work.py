@@ -61,7 +61,7 @@ def is_bot_maintained_list(issue: IssueId, graph: Graph) -> bool:
     return any(entry.ticked is not None for entry in stored_entries.entries)
 
 
-def is_list_of_uncounted_items(issue: IssueId, graph: Graph) -> bool:
+def is_list_of_unconfirmed_or_missing_items(issue: IssueId, graph: Graph) -> bool:
     """Return whether ``issue`` only lists other items, none of which counts as a part, being unconfirmed or
     not found.
     """
@@ -76,7 +76,7 @@ def is_list_of_uncounted_items(issue: IssueId, graph: Graph) -> bool:
     statement = graph.state.statements.get(Origin(issue))
     if statement is None or not statement.provenance.right.is_at_least(Permission.TRIAGE):
         return True
-    return any(entry.unresolved for entry in graph.get_listing(issue).entries)
+    return any(entry.unresolved for entry in graph.get_plan_entry_listing(issue).entries)
 
 
 def is_finished_epic(issue: IssueId, graph: Graph, is_done: Callable[[IssueId], bool]) -> bool:
@@ -87,7 +87,7 @@ def is_finished_epic(issue: IssueId, graph: Graph, is_done: Callable[[IssueId], 
     ``epic``, or has several parts that people filed.
     """
     state = graph.state
-    listing = graph.get_listing(issue)
+    listing = graph.get_plan_entry_listing(issue)
     if listing.goals or any(
         entry.ticked is False and not entry.items and not entry.unresolved
         for entry in listing.entries

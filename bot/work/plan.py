@@ -10,7 +10,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, ItemKind, Relation
 from bot.work.graph import find_reachable
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +34,7 @@ class PlanProgress:
     """The checkboxes that say when the work is finished. They do not count as pieces."""
 
     @property
-    def criteria_met(self) -> int:
+    def ticked_criteria_count(self) -> int:
         """The number of acceptance criteria that are ticked."""
         return sum(bool(criterion.ticked) for criterion in self.criteria)
 
@@ -63,12 +63,12 @@ class PlanProgress:
         return {item for piece in self.pieces for item in piece.items}
 
     @property
-    def tasks(self) -> list[PlanEntry]:
+    def tasks_without_issue(self) -> list[PlanEntry]:
         """The plan's entries that are pieces of work but have no issue or pull request."""
         return [piece.entry for piece in self.pieces if piece.entry and not piece.items]
 
 
-def compute_progress(plan: IssueId, work: Work) -> PlanProgress:
+def compute_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     """Return the pieces of ``plan`` with their statuses. The result is cached in ``work``.
 
     The entries come first, in their order, then the other linked work, and then the duplicates of other
@@ -80,14 +80,16 @@ def compute_progress(plan: IssueId, work: Work) -> PlanProgress:
     return plan_progress
 
 
-def _build_progress(plan: IssueId, work: Work) -> PlanProgress:
+def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     """Build the result of :func:`compute_progress`, without using the cache."""
-    entries = work.list_entries(plan)
-    known_work_items = filter(work.state.items.__contains__, sorted(work.find_work_items(plan)))
+    entries = work.list_plan_work_entries(plan)
+    known_work_items = filter(
+        work.state.items.__contains__, sorted(work.find_child_work_items(plan))
+    )
     originals = {item: work.resolve_duplicate(item) for item in known_work_items}
     pulls = {item for item in originals if is_pull_request(item, work)}
     issues = {*originals, *originals.values()} - pulls
-    solving_pulls = _find_solving_pulls(pulls, issues, work)
+    solving_pulls = _find_pulls_that_solve_issues(pulls, issues, work)
     pieces: list[Piece] = []
     counted_items = {plan}
     for entry in entries:
@@ -123,7 +125,9 @@ def _build_progress(plan: IssueId, work: Work) -> PlanProgress:
     return PlanProgress(tuple(pieces), stored_entries.criteria if stored_entries else ())
 
 
-def _find_solving_pulls(pulls: set[IssueId], issues: set[IssueId], work: Work) -> set[IssueId]:
+def _find_pulls_that_solve_issues(
+    pulls: set[IssueId], issues: set[IssueId], work: WorkModel
+) -> set[IssueId]:
     """Return the ``pulls`` that close or implement one of ``issues``, and so form a single piece with that issue."""
     return {
         pull
@@ -134,7 +138,7 @@ def _find_solving_pulls(pulls: set[IssueId], issues: set[IssueId], work: Work) -
     }
 
 
-def find_items_tied_to_pull(item: IssueId, work: Work) -> set[IssueId]:
+def find_items_that_pull_solves_or_mentions(item: IssueId, work: WorkModel) -> set[IssueId]:
     """Return the items that ``item`` closes, implements or mentions, if it is a pull request in a plan.
 
     These items decide whether the pull request is a piece of its own.
@@ -148,7 +152,7 @@ def find_items_tied_to_pull(item: IssueId, work: Work) -> set[IssueId]:
     }
 
 
-def _find_mentioned_items(pull: IssueId, work: Work) -> set[IssueId]:
+def _find_mentioned_items(pull: IssueId, work: WorkModel) -> set[IssueId]:
     """Return the visible items that the description of ``pull`` mentions without stating a relation."""
     statement = work.state.statements.get(Origin(pull))
     stated_evidence = statement.evidence if statement else ()
@@ -160,7 +164,7 @@ def _find_mentioned_items(pull: IssueId, work: Work) -> set[IssueId]:
     }
 
 
-def find_contained_work(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
+def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId]:
     """Return the work of ``plan`` at any depth, open or not, with parents before their parts.
 
     Each item maps to its parent that is nearest to the plan. An open pull request that solves a piece is
@@ -174,7 +178,7 @@ def find_contained_work(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
             for piece in compute_progress(parent, work).pieces
             for piece_item in piece.items
         )
-        for item in (*piece_items, *filter(work.is_open, work.find_work_items(parent))):
+        for item in (*piece_items, *filter(work.is_open, work.find_child_work_items(parent))):
             if item != plan and item not in parents:
                 parents[item] = parent
                 if has_own_work_items(item, work):
@@ -182,12 +186,14 @@ def find_contained_work(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
     return parents
 
 
-def has_own_work_items(item: IssueId, work: Work) -> bool:
+def has_own_work_items(item: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` has work items of its own that it brings into a plan. A dropped item brings none."""
-    return bool(work.find_work_items(item)) and work.get_final_status(item) is not Status.DROPPED
+    return (
+        bool(work.find_child_work_items(item)) and work.get_final_status(item) is not Status.DROPPED
+    )
 
 
-def find_remaining_items(plan: IssueId, work: Work) -> set[IssueId]:
+def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
     """Return the open items in the work of ``plan``, at any depth, and all open items that they or the plan
     wait for.
     """
@@ -195,52 +201,54 @@ def find_remaining_items(plan: IssueId, work: Work) -> set[IssueId]:
     def find_required_items(item: IssueId) -> Iterator[IssueId]:
         if item != plan and work.get_final_status(item) is Status.DROPPED:
             return
-        if work.find_work_items(item):
+        if work.find_child_work_items(item):
             yield from compute_progress(item, work).items
         yield from (
             blocker.item for blocker in work.find_blockers(item) if work.is_open(blocker.item)
         )
         if item != plan and not work.is_open(item):
             return
-        for entry in work.list_entries(item):
+        for entry in work.list_plan_work_entries(item):
             if not entry.items and not entry.ticked:
                 yield from filter(work.is_open, map(work.resolve_duplicate, entry.requires))
 
     return {*filter(work.is_open, find_reachable(plan, find_required_items))}
 
 
-def list_open_tasks(plan: IssueId, work: Work) -> dict[IssueId, list[PlanEntry]]:
+def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId, list[PlanEntry]]:
     """Map ``plan``, and each open plan inside it, to its unticked entries that have no issue."""
     sub_plans = (
         item
         for item in find_contained_work(plan, work)
-        if work.is_open(item) and (item in work.masters or work.find_work_items(item))
+        if work.is_open(item) and (item in work.masters or work.find_child_work_items(item))
     )
     return {
         containing_plan: [
-            task for task in compute_progress(containing_plan, work).tasks if not task.ticked
+            task
+            for task in compute_progress(containing_plan, work).tasks_without_issue
+            if not task.ticked
         ]
         for containing_plan in (plan, *sub_plans)
     }
 
 
-def is_work_done(plan: IssueId, work: Work) -> bool:
+def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``plan`` is still open although it has work, all of that work is done, and nothing blocks it."""
     plan_progress = compute_progress(plan, work)
     is_finished = work.is_open(plan) and 0 < plan_progress.total == plan_progress.done
     if (
         not is_finished
         or work.is_blocked(plan)
-        or work.find_open_work(plan)
+        or work.find_open_child_work_items(plan)
         or find_remaining_items(plan, work)
     ):
         return False
-    return not work.has_unreachable_work(plan)
+    return not work.has_open_work_in_unreachable_repos(plan)
 
 
-def list_unfinished_entries(plan: IssueId, work: Work) -> list[PlanEntry]:
+def list_entries_keeping_plan_open(plan: IssueId, work: WorkModel) -> list[PlanEntry]:
     """List the entries that keep ``plan`` open besides its work: unticked criteria, goals, and unresolved entries."""
-    listing = work.get_listing(plan)
+    listing = work.get_plan_entry_listing(plan)
     criteria = (
         criterion for criterion in compute_progress(plan, work).criteria if not criterion.ticked
     )
@@ -248,12 +256,14 @@ def list_unfinished_entries(plan: IssueId, work: Work) -> list[PlanEntry]:
     return [*criteria, *listing.goals, *unresolved]
 
 
-def can_be_closed(plan: IssueId, work: Work) -> bool:
+def can_be_closed(plan: IssueId, work: WorkModel) -> bool:
     """Return whether all work of the open ``plan`` is done, and no criterion, goal or unresolved entry is left."""
-    return is_work_done(plan, work) and not list_unfinished_entries(plan, work)
+    return is_plan_open_with_all_work_done(plan, work) and not list_entries_keeping_plan_open(
+        plan, work
+    )
 
 
-def combine_final_statuses(items: tuple[IssueId, ...], work: Work) -> Status | None:
+def combine_final_statuses(items: tuple[IssueId, ...], work: WorkModel) -> Status | None:
     """Return how a piece of work that consists of ``items`` ended, or None while any of them is open.
 
     The piece is done if at least one item is done, and otherwise it is dropped.
@@ -264,6 +274,6 @@ def combine_final_statuses(items: tuple[IssueId, ...], work: Work) -> Status | N
     return Status.DONE if Status.DONE in final_statuses else Status.DROPPED
 
 
-def is_pull_request(item: IssueId, work: Work) -> bool:
+def is_pull_request(item: IssueId, work: WorkModel) -> bool:
     snapshot = work.state.items.get(item)
     return snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST

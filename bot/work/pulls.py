@@ -48,11 +48,11 @@ def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:
 
 
 def _are_pull_and_issue(pull: IssueId, issue: IssueId, state: State) -> bool:
-    return _is_of_kind(pull, ItemKind.PULL_REQUEST, state) and _is_of_kind(
+    return _has_item_kind(pull, ItemKind.PULL_REQUEST, state) and _has_item_kind(
         issue, ItemKind.ISSUE, state
     )
 
 
-def _is_of_kind(item: IssueId, kind: ItemKind, state: State) -> bool:
+def _has_item_kind(item: IssueId, kind: ItemKind, state: State) -> bool:
     snapshot = state.items.get(item)
     return snapshot is not None and snapshot.kind is kind

@@ -15,8 +15,8 @@ from bot.work.changes import WORK_MODEL_TABLES
 from bot.work.graph import find_reachable
 from bot.work.plan import find_remaining_items
 from bot.work.reasons import TAKEN_STATUSES, Status
-from bot.work.references import find_items_with_references
-from bot.work.status import Work, is_workable
+from bot.work.references import find_items_whose_texts_state_blockers
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 MAX_COUNTED_DEPENDENTS = 100
 """When the items that wait for one item are counted, counting stops at this number."""
@@ -126,9 +126,9 @@ class Ranker:
     Urgency propagates from an item to its work and to its dependencies. Paths within a cycle do not count.
     """
 
-    def __init__(self, work: Work) -> None:
+    def __init__(self, work: WorkModel) -> None:
         self._work = work
-        dependents = self._list_blocked_items = cache(work.list_blocked_items)
+        dependents = self._list_blocked_items = cache(work.list_items_blocked_by)
         self._list_waiting_items = cache(
             lambda item: (*dependents(item), *work.list_open_containing_items(item))
         )
@@ -189,16 +189,18 @@ class Ranker:
             propagated[item] = top_priority, max(paths, default=own_path)
 
 
-def is_in_backlog(item: IssueId, work: Work) -> bool:
+def is_in_backlog(item: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` is listed as work when no plan is named.
 
     That is so for a visible, workable issue that is neither a master issue nor the thread of a digest.
     """
     is_special = item in work.masters or item in DIGEST_DUE_TIMES.of(work.state)
-    return not is_special and is_workable(item, work.state) and work.sees(item.repo)
+    return (
+        not is_special and is_open_issue_in_served_repo(item, work.state) and work.sees(item.repo)
+    )
 
 
-def find_open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId]:
+def find_open_items(work: WorkModel, plan: IssueId | None = None) -> Iterable[IssueId]:
     """Return the open items of ``plan``, or the whole backlog if no plan is given."""
     if plan is not None:
         return find_remaining_items(plan, work)
@@ -206,7 +208,7 @@ def find_open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId
 
 
 def prefilter_by_status(
-    status: Status, items: Iterable[ItemSnapshot], work: Work
+    status: Status, items: Iterable[ItemSnapshot], work: WorkModel
 ) -> Iterable[ItemSnapshot]:
     """Return ``items`` without most of those that cannot have ``status``.
 
@@ -223,7 +225,7 @@ def prefilter_by_status(
     if status in (Status.DONE, Status.READY):
         return items
     if status is Status.BLOCKED:
-        items_with_references = find_items_with_references(state)
+        items_with_references = find_items_whose_texts_state_blockers(state)
         linked = state.include_unreachable_repos().links_of
         return (item for item in items if item.id in linked or item.id in items_with_references)
     # Without links and rows in these tables, an issue in a usual repository is ready or done.
@@ -246,7 +248,7 @@ def prefilter_by_status(
     )
 
 
-def group_by_status(items: Iterable[IssueId], work: Work) -> ItemsByStatus:
+def group_by_status(items: Iterable[IssueId], work: WorkModel) -> ItemsByStatus:
     """Compute the status of each of ``items``, and rank those that are ready."""
     ranker = Ranker(work)
     statuses = {item: work.get_status(item) for item in items}

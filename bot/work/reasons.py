@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.text import Span
-from bot.state.feature_tables.claims import Taken
+from bot.state.feature_tables.claims import TakenReason
 from bot.vocabulary import IssueId
 
 
@@ -117,7 +117,7 @@ class StatusReason:
     """The blockers, parts, pull request, parent or original that the reason is about."""
     through: IssueId | None = None
     """The ancestor that has the dependency, if the item only inherits it."""
-    taken: Taken | None = None
+    taken: TakenReason | None = None
     """Who works on the item, if the reason is that it is taken."""
     label: str = ""
     """The label that puts the item on hold, spelled as in the configuration."""

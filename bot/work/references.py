@@ -38,7 +38,7 @@ class BlockerReference:
         return not any(map(sees, self.resolved_in))
 
 
-def read_blocker_references(
+def read_possibly_unresolved_blocker_references(
     item: IssueId, graph: Graph, is_done: Callable[[IssueId], bool]
 ) -> Iterator[BlockerReference]:
     """Yield the references to blockers in the texts of ``item`` and in the plan entries that stand for it.
@@ -48,11 +48,11 @@ def read_blocker_references(
     for origin, words, targets in _find_stated_blockers(item, graph, is_done):
         repos = frozenset(target.repo for target in targets)
         is_seen_by_all = origin.item.repo in repos or item.repo in repos
-        if not is_seen_by_all and not any(_is_public(repo, graph.state) for repo in repos):
+        if not is_seen_by_all and not any(_is_public_repo(repo, graph.state) for repo in repos):
             yield BlockerReference(item, origin, words, repos)
     for plan in sorted(graph.find_parents(item)):
-        for repo, words in graph.get_sequence(plan).unseen.get(item, {}).items():
-            if repo is None or not (repo == item.repo or _is_public(repo, graph.state)):
+        for repo, words in graph.get_order_of_plan_parts(plan).unseen.get(item, {}).items():
+            if repo is None or not (repo == item.repo or _is_public_repo(repo, graph.state)):
                 repos = frozenset([repo] if repo else [])
                 yield BlockerReference(item, Origin(plan), words, repos, by_order=True)
 
@@ -67,9 +67,9 @@ def _find_stated_blockers(
         if statement.blockers and statement.provenance.right.is_at_least(Permission.TRIAGE):
             for words, targets in _find_blocker_targets(item, statement, is_done):
                 yield origin, words, targets
-    for plan, entry in graph.find_entries_for_item(item):
+    for plan, entry in graph.find_plan_entries_naming_item(item):
         words = Span(PLAN_ENTRIES.of(state)[plan].text, entry.start, entry.end)
-        mentioned_items = graph.get_listing(plan).mentioned
+        mentioned_items = graph.get_plan_entry_listing(plan).mentioned
         if entry.requires_unresolved:
             yield Origin(plan), words, []
         for required in entry.requires:
@@ -104,12 +104,12 @@ def _find_blocker_targets(
         )
 
 
-def _is_public(repo: RepoId, state: State) -> bool:
+def _is_public_repo(repo: RepoId, state: State) -> bool:
     repository = state.repositories.get(repo)
     return repository is not None and repository.snapshot.visibility is Visibility.PUBLIC
 
 
-def explain_references(
+def build_reasons_for_unresolved_references(
     item: IssueId, references: Iterable[BlockerReference]
 ) -> Iterator[StatusReason]:
     """Yield one status reason for each issue whose texts block ``item`` with unresolved ``references``."""
@@ -127,7 +127,7 @@ def explain_references(
         )
 
 
-def find_items_with_references(state: State) -> set[IssueId]:
+def find_items_whose_texts_state_blockers(state: State) -> set[IssueId]:
     """Return the items whose texts state a blocker, and which may therefore be blocked without having any link.
 
     It reads all statements.
@@ -141,7 +141,7 @@ def get_text_edit_time(origin: Origin, state: State) -> Instant:
     return statement.at if statement else Instant(0)
 
 
-def is_text_waived(pull: IssueId, origin: Origin, state: State) -> bool:
+def are_unresolved_references_in_text_waived(pull: IssueId, origin: Origin, state: State) -> bool:
     """Return whether the waiver of ``pull`` covers the unresolved references in the text at ``origin``.
 
     A waiver covers a text only until that text changes.

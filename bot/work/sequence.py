@@ -5,12 +5,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Protocol
 
 from bot.frozen import dataclass, field
-from bot.record.fact import PlanEntry, PlanStep
+from bot.record.fact import PlanEntry, PlanOrderingSide
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, Permission, RepoId
-from bot.work.listing import Links, PlanListing
+from bot.work.listing import Links, PlanEntryListing
 from bot.work.neighbours import LinkedItems
 
 OrderNode = IssueId | int
@@ -18,7 +18,7 @@ OrderNode = IssueId | int
 
 
 @dataclass(frozen=True, slots=True)
-class Precedence:
+class PlanOrderEvidence:
     """The evidence that a plan puts one item before another."""
 
     link: Link
@@ -31,7 +31,7 @@ class Precedence:
 class PlanSequence:
     """The order of a plan's parts: which parts come right before and right after each of them."""
 
-    predecessors: dict[IssueId, dict[IssueId, Precedence]] = field(default_factory=dict)
+    predecessors: dict[IssueId, dict[IssueId, PlanOrderEvidence]] = field(default_factory=dict)
     successors: dict[IssueId, list[IssueId]] = field(default_factory=dict)
     unseen: dict[IssueId, dict[RepoId | None, Span]] = field(default_factory=dict)
     """For each part, the repositories other than the plan's that hold items of the entries right before it.
@@ -53,29 +53,29 @@ class PlanSequence:
 _NO_ORDER = PlanSequence()
 
 
-class SequenceGraph(Links, Protocol):
+class GraphForPlanOrder(Links, Protocol):
     """The part of ``Graph`` that this module needs."""
 
-    def get_listing(self, plan: IssueId) -> PlanListing: ...
+    def get_plan_entry_listing(self, plan: IssueId) -> PlanEntryListing: ...
 
     def find_parts(self, item: IssueId) -> LinkedItems: ...
 
 
-def read_sequence(plan: IssueId, graph: SequenceGraph) -> PlanSequence:
+def build_order_of_plan_parts(plan: IssueId, graph: GraphForPlanOrder) -> PlanSequence:
     """Build the order of the parts of ``plan`` from the orderings that its description states."""
     stored_entries = PLAN_ENTRIES.of(graph.state).get(plan)
     if stored_entries is None or not stored_entries.order:
         return _NO_ORDER
-    listing = graph.get_listing(plan)
+    listing = graph.get_plan_entry_listing(plan)
     parts = _find_orderable_parts(plan, graph)
     sequence = PlanSequence()
     earlier_by_node = defaultdict[OrderNode, dict[OrderNode, Span]](dict)
     for ordering in reversed(stored_entries.order):  # The first words that say it are the reason.
         words = Span(stored_entries.text, ordering.start, ordering.end)
-        later_nodes = dict.fromkeys(_list_nodes(ordering.later, listing))
+        later_nodes = dict.fromkeys(_list_items_or_entry_positions(ordering.later, listing))
         earlier_nodes = {
             node: words
-            for node in _list_nodes(ordering.earlier, listing)
+            for node in _list_items_or_entry_positions(ordering.earlier, listing)
             if node not in later_nodes
         }
         entries = (
@@ -86,7 +86,7 @@ def read_sequence(plan: IssueId, graph: SequenceGraph) -> PlanSequence:
         other_repos = {
             repo: words
             for entry in entries
-            for repo in _list_repositories(entry, listing)
+            for repo in _list_repos_of_unticked_entry(entry, listing)
             if repo != plan.repo
         }
         for node in later_nodes:
@@ -96,20 +96,24 @@ def read_sequence(plan: IssueId, graph: SequenceGraph) -> PlanSequence:
                 sequence.unseen.setdefault(node, {}).update(other_repos)
     for part in sorted(parts):
         for earlier_part, words in _find_earlier_parts(part, earlier_by_node, parts):
-            precedence = Precedence(parts[earlier_part], words)
+            precedence = PlanOrderEvidence(parts[earlier_part], words)
             sequence.predecessors.setdefault(part, {})[earlier_part] = precedence
             sequence.successors.setdefault(earlier_part, []).append(part)
     return sequence
 
 
-def _list_nodes(step: PlanStep, listing: PlanListing) -> Iterator[OrderNode]:
+def _list_items_or_entry_positions(
+    step: PlanOrderingSide, listing: PlanEntryListing
+) -> Iterator[OrderNode]:
     """Yield the items of ``step`` and of its entries. An entry without items is represented by its position."""
     yield from step.items
     for position in step.entries:
         yield from listing.items_at.get(position) or (position,)
 
 
-def _list_repositories(entry: PlanEntry, listing: PlanListing) -> Iterator[RepoId | None]:
+def _list_repos_of_unticked_entry(
+    entry: PlanEntry, listing: PlanEntryListing
+) -> Iterator[RepoId | None]:
     """Yield the repository of each item of an unticked ``entry``, or None for an item that was not found."""
     if entry.ticked:
         return
@@ -118,7 +122,7 @@ def _list_repositories(entry: PlanEntry, listing: PlanListing) -> Iterator[RepoI
     yield from (item.repo if item in listing.mentioned else None for item in entry.items)
 
 
-def _find_orderable_parts(plan: IssueId, graph: SequenceGraph) -> LinkedItems:
+def _find_orderable_parts(plan: IssueId, graph: GraphForPlanOrder) -> LinkedItems:
     """Return the parts of ``plan`` whose order its description may set.
 
     These are all parts if the description's writer has triage rights, and otherwise only those whose mention

@@ -23,16 +23,16 @@ from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work import no_work
-from bot.work.closing import determine_issue_closers, list_issues_to_close
+from bot.work.closing import determine_how_pull_closes_issues, list_issues_pull_is_said_to_close
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import get_end_reason, is_dropped
 from bot.work.graph import find_reachable
 from bot.work.neighbours import NO_LINKED_ITEMS
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, Status, StatusReason
-from bot.work.references import BlockerReference, explain_references
+from bot.work.references import BlockerReference, build_reasons_for_unresolved_references
 
 OUTSIDER_PULL_IDLE_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
@@ -44,7 +44,7 @@ _REASON_PRECEDENCE = {
 }
 
 
-def is_workable(item: IssueId, state: State) -> bool:
+def is_open_issue_in_served_repo(item: IssueId, state: State) -> bool:
     """Return whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
     snapshot = state.items.get(item)
     repository = state.repositories.get(item.repo)
@@ -58,7 +58,7 @@ def is_workable(item: IssueId, state: State) -> bool:
     return snapshot.kind is ItemKind.ISSUE and snapshot.state is ItemState.OPEN
 
 
-class Work(DependencyGraph):
+class WorkModel(DependencyGraph):
     """The model of work: it answers which items are done, blocked or ready, for one viewer, one state and one day.
 
     ``now`` defaults to the time of the newest log entry. An item that waits for something in a repository
@@ -82,7 +82,7 @@ class Work(DependencyGraph):
         self._hold_labels_by_repo: dict[RepoId, Mapping[str, str]] = {}
 
     @cached_property
-    def all_open_items(self) -> list[ItemSnapshot]:
+    def open_items_including_hidden(self) -> list[ItemSnapshot]:
         """All open items, including those that the viewer cannot see. Computing it reads all items."""
         open_state = ItemState.OPEN
         return [item for item in self.state.items.values() if item.state is open_state]
@@ -96,37 +96,39 @@ class Work(DependencyGraph):
         )
 
     @cached_property
-    def _model_with_unreachable_repos(self) -> "Work":
+    def _model_with_unreachable_repos(self) -> "WorkModel":
         """The model as it would be if the unreachable repositories were visible, based on what was last known
         of them.
         """
         sees = self.sees
         unreachable = self._unreachable_repos
         wider_state = self.state.include_unreachable_repos()
-        return Work(
+        return WorkModel(
             wider_state, lambda repo: repo in unreachable or sees(repo), self._now, self._would_see
         )
 
     @property
-    def consulted_items(self) -> Collection[IssueId]:
-        own_items = super().consulted_items
+    def items_read_so_far(self) -> Collection[IssueId]:
+        own_items = super().items_read_so_far
         return (
-            {*own_items, *self._model_with_unreachable_repos.consulted_items}
+            {*own_items, *self._model_with_unreachable_repos.items_read_so_far}
             if self._unreachable_repos
             else own_items
         )
 
-    def list_unresolved_references(self, item: IssueId) -> list[BlockerReference]:
+    def list_unresolved_blocker_references(self, item: IssueId) -> list[BlockerReference]:
         """List the references to blockers of ``item`` that this viewer cannot resolve to an item.
 
         A reference into an unreachable repository is not among them: it blocks only if it already did before.
         """
-        references = super().list_unresolved_references(item)
+        references = super().list_unresolved_blocker_references(item)
         if not self._unreachable_repos:
             return references
         unresolved_anyway = {
             reference.words
-            for reference in self._model_with_unreachable_repos.list_unresolved_references(item)
+            for reference in self._model_with_unreachable_repos.list_unresolved_blocker_references(
+                item
+            )
         }
         return [reference for reference in references if reference.words in unresolved_anyway]
 
@@ -141,17 +143,22 @@ class Work(DependencyGraph):
         if member is None or (member.pull and not self._find_joined_pull(item)):
             return blockers
         return tuple(
-            blocker for blocker in blockers if not self.has_joined_run(blocker.item, member.plan)
+            blocker
+            for blocker in blockers
+            if not self.is_work_on_joint_run_branches(blocker.item, member.plan)
         )
 
-    def has_joined_run(self, item: IssueId, plan: IssueId) -> bool:
+    def is_work_on_joint_run_branches(self, item: IssueId, plan: IssueId) -> bool:
         """Return whether the open work of ``item``, and all that it needs, is on the branches of the joint
         run of ``plan``.
         """
         if (item, plan) not in self._has_joined_cache:
             self._has_joined_cache[item, plan] = all(
-                self._is_on_joint_branch(needed, plan) or self._is_pure_sub_plan(needed)
-                for needed in chain((item,), find_reachable(item, self._list_needed_items))
+                self._is_on_joint_branch(needed, plan)
+                or self._is_sub_plan_without_own_tasks(needed)
+                for needed in chain(
+                    (item,), find_reachable(item, self._list_unmet_dependencies_and_open_child_work)
+                )
             )
         return self._has_joined_cache[item, plan]
 
@@ -159,20 +166,22 @@ class Work(DependencyGraph):
         """List ``item`` itself or, if it is a sub-plan, its open work at any depth that is not just a
         container of parts.
         """
-        items = {item, *find_reachable(item, self._list_open_issues)}
-        return sorted(piece for piece in items if not self._is_pure_sub_plan(piece))
+        items = {item, *find_reachable(item, self._list_open_child_work_without_joint_pulls)}
+        return sorted(piece for piece in items if not self._is_sub_plan_without_own_tasks(piece))
 
-    def _list_open_issues(self, item: IssueId) -> list[IssueId]:
+    def _list_open_child_work_without_joint_pulls(self, item: IssueId) -> list[IssueId]:
         """List the open work of ``item``, without the pull requests of joint runs."""
         return [
-            part for part in self.find_open_work(item) if not list_pull_members(part, self.state)
+            part
+            for part in self.find_open_child_work_items(item)
+            if not list_pull_members(part, self.state)
         ]
 
-    def _list_needed_items(self, item: IssueId) -> list[IssueId]:
+    def _list_unmet_dependencies_and_open_child_work(self, item: IssueId) -> list[IssueId]:
         """List the items that must be finished before ``item``: its unmet dependencies and its open issues."""
         return [
             *(dependency.item for dependency in self.find_unmet_dependencies(item)),
-            *self._list_open_issues(item),
+            *self._list_open_child_work_without_joint_pulls(item),
         ]
 
     def _find_joined_pull(self, issue: IssueId) -> IssueId | None:
@@ -189,33 +198,37 @@ class Work(DependencyGraph):
         if (
             not self._find_joined_pull(issue)
             or not self.is_open(issue)
-            or self.list_unresolved_references(issue)
+            or self.list_unresolved_blocker_references(issue)
         ):
             return False
         return JOINT_RUN_MEMBERS.of(self.state)[issue].plan == plan
 
-    def _is_pure_sub_plan(self, item: IssueId) -> bool:
+    def _is_sub_plan_without_own_tasks(self, item: IssueId) -> bool:
         """Return whether ``item`` is an open sub-plan whose work consists only of other items."""
         if (
             not self.is_open(item)
-            or not self.find_work_items(item)
+            or not self.find_child_work_items(item)
             or item in JOINT_RUN_MEMBERS.of(self.state)
         ):
             return False
         has_tasks = any(
-            entry.ticked is False and not entry.items for entry in self.list_entries(item)
+            entry.ticked is False and not entry.items for entry in self.list_plan_work_entries(item)
         )
-        if has_tasks or self.list_unresolved_references(item) or self.has_unreachable_work(item):
+        if (
+            has_tasks
+            or self.list_unresolved_blocker_references(item)
+            or self.has_open_work_in_unreachable_repos(item)
+        ):
             return False
-        if item in self.masters or self.find_open_work(item):
+        if item in self.masters or self.find_open_child_work_items(item):
             return True
-        return no_work.is_finished_epic(item, self, self._counts_as_done)
+        return no_work.is_finished_epic(item, self, self._is_item_or_its_original_done)
 
     def is_blocked(self, item: IssueId) -> bool:
         """Return whether ``item`` has a blocker, including one that is unresolved or in an unreachable repository."""
-        return super().is_blocked(item) or bool(self.list_unreachable_blockers(item))
+        return super().is_blocked(item) or bool(self.list_blockers_in_unreachable_repos(item))
 
-    def list_unreachable_blockers(self, item: IssueId) -> list[Dependency]:
+    def list_blockers_in_unreachable_repos(self, item: IssueId) -> list[Dependency]:
         """List the blockers of ``item`` that are hidden while a repository is out of reach. Never name them
         to the viewer.
         """
@@ -228,13 +241,15 @@ class Work(DependencyGraph):
             if blocker.item not in visible_blockers
         ]
 
-    def has_unreachable_work(self, item: IssueId) -> bool:
+    def has_open_work_in_unreachable_repos(self, item: IssueId) -> bool:
         """Return whether ``item`` has open work that is hidden while a repository is out of reach."""
-        return bool(self._unreachable_repos) and self._model_with_unreachable_repos.find_open_work(
+        return bool(
+            self._unreachable_repos
+        ) and self._model_with_unreachable_repos.find_open_child_work_items(
             item
-        ) != self.find_open_work(item)
+        ) != self.find_open_child_work_items(item)
 
-    def has_unreachable_merge_blocker(self, pull: IssueId) -> bool:
+    def has_merge_blocker_in_unreachable_repo(self, pull: IssueId) -> bool:
         """Return whether ``pull`` has an unmet dependency that is hidden while a repository is out of reach."""
         if not self._unreachable_repos:
             return False
@@ -266,7 +281,9 @@ class Work(DependencyGraph):
             reason.why is not ReasonKind.PARTS_DONE
             for reason in self._model_with_unreachable_repos.explain_status(item).reasons
         )
-        return bool(self.list_unreachable_blockers(item)) or (seems_free and any(has_other_reason))
+        return bool(self.list_blockers_in_unreachable_repos(item)) or (
+            seems_free and any(has_other_reason)
+        )
 
     def get_status(self, item: IssueId) -> Status:
         """Return the status of ``item``, such as ready, blocked or done."""
@@ -304,7 +321,9 @@ class Work(DependencyGraph):
             visible_reasons = [
                 *self._find_hold_reasons(item),
                 *(self._find_blocked_reasons(item) if self.is_linked(item) else ()),
-                *explain_references(item, self.list_unresolved_references(item)),
+                *build_reasons_for_unresolved_references(
+                    item, self.list_unresolved_blocker_references(item)
+                ),
                 *self._find_in_progress_reasons(item),
             ]
             yield from visible_reasons
@@ -320,7 +339,7 @@ class Work(DependencyGraph):
             yield StatusReason(ReasonKind.GIVEN_BACK)
         if find_intervention_reason(item, self.state) is InterventionReason.STOPPED:
             yield StatusReason(ReasonKind.STOPPED)
-        if questioned_issue := self._find_member_to_restart_first(item):
+        if questioned_issue := self._find_joint_run_issue_to_restart_first(item):
             yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
         yield from (
             StatusReason(ReasonKind.LABEL, label=label) for label in self._find_hold_labels(item)
@@ -338,7 +357,7 @@ class Work(DependencyGraph):
         if self.state.repositories[item.repo].snapshot.archived:
             yield StatusReason(ReasonKind.ARCHIVED)
 
-    def _find_member_to_restart_first(self, item: IssueId) -> IssueId | None:
+    def _find_joint_run_issue_to_restart_first(self, item: IssueId) -> IssueId | None:
         """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
         member = JOINT_RUN_MEMBERS.of(self.state).get(item)
         if (
@@ -377,7 +396,7 @@ class Work(DependencyGraph):
                 quotes=tuple(blocker.order for blocker in blockers if blocker.order),
             )
 
-    def _find_not_startable_reasons(self, issue: IssueId) -> Iterator[StatusReason]:
+    def _find_reason_issue_is_not_work(self, issue: IssueId) -> Iterator[StatusReason]:
         """Yield the reason, if any, why ``issue`` is not work that anybody could start.
 
         The issue must not be a master issue, and must have no open part.
@@ -386,9 +405,11 @@ class Work(DependencyGraph):
             yield StatusReason(ReasonKind.DISCUSSION)
         elif no_work.is_bot_maintained_list(issue, self):
             yield StatusReason(ReasonKind.STANDING_LIST)
-        elif no_work.is_list_of_uncounted_items(issue, self):
+        elif no_work.is_list_of_unconfirmed_or_missing_items(issue, self):
             yield StatusReason(ReasonKind.BARE_LIST)
-        elif self.is_linked(issue) and no_work.is_finished_epic(issue, self, self._counts_as_done):
+        elif self.is_linked(issue) and no_work.is_finished_epic(
+            issue, self, self._is_item_or_its_original_done
+        ):
             yield StatusReason(ReasonKind.PARTS_DONE)
         elif pulls := self._find_merged_implementations(issue):
             yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls)
@@ -415,10 +436,10 @@ class Work(DependencyGraph):
             pulls := self._find_implementing_pulls(item, taken_by.pull if taken_by else None)
         ):
             yield StatusReason(ReasonKind.IMPLEMENTED, pulls)
-        if is_linked and (parts := self.find_open_work(item)):
+        if is_linked and (parts := self.find_open_child_work_items(item)):
             yield StatusReason(ReasonKind.OPEN_PARTS, parts)
         elif item not in self.masters and state.items[item].kind is ItemKind.ISSUE:
-            yield from self._find_not_startable_reasons(item)
+            yield from self._find_reason_issue_is_not_work(item)
         if item in self.masters:
             yield StatusReason(ReasonKind.MASTER)
         if item in DIGEST_DUE_TIMES.of(state):
@@ -439,13 +460,13 @@ class Work(DependencyGraph):
             names = repo_settings.get_hold_labels(self.state, repository.snapshot)
             blocked_label = repo_settings.get_blocked_label(self.state, item.repo)
             self._hold_labels_by_repo[item.repo] = {
-                hash_label(label): label for label in (*names, blocked_label) if label
+                hash_label_as_skill(label): label for label in (*names, blocked_label) if label
             }
         for name in filter(None, map(self._hold_labels_by_repo[item.repo].get, labels)):
             label_set_by_ecos = self.state.own.get((item, BLOCKED_LABEL))
-            if label_set_by_ecos is not None and hash_label(
+            if label_set_by_ecos is not None and hash_label_as_skill(
                 label_set_by_ecos.text or ""
-            ) == hash_label(name):
+            ) == hash_label_as_skill(name):
                 continue
             has_blocker = self.is_blocked(item) or self.find_unmet_dependencies(item)
             if name != repo_settings.get_blocked_label(self.state, item.repo) or not has_blocker:
@@ -545,10 +566,10 @@ class Work(DependencyGraph):
         unconfirmed_links = [link for link in neighbours.unconfirmed if link.source == pull]
         issues_to_close = {
             issue
-            for issue, closer in determine_issue_closers(pull, self).items()
+            for issue, closer in determine_how_pull_closes_issues(pull, self).items()
             if closer.closes_issue
         }
-        for issue in list_issues_to_close(pull, self):
+        for issue in list_issues_pull_is_said_to_close(pull, self):
             dependencies = [
                 dependency
                 for dependency in self._list_merge_gating_dependencies(issue)
@@ -570,11 +591,11 @@ class Work(DependencyGraph):
             link.target: link for link in unconfirmed_links if link.relation is Relation.DEPENDS_ON
         }
         for dependency in (
-            *self._resolve_dependencies(pull, unconfirmed_dependencies),
+            *self._build_dependencies_from_links(pull, unconfirmed_dependencies),
             *self._list_merge_gating_dependencies(pull),
         ):
             if dependency.item not in issues_to_close or (
-                dependency.of == pull and self._is_imposed_by_others(dependency)
+                dependency.of == pull and self._is_stated_by_other_than_pull_author(dependency)
             ):
                 yield dependency, None
 
@@ -588,11 +609,13 @@ class Work(DependencyGraph):
             if not dependency.order
         ]
 
-    def list_unresolved_merge_references(self, pull: IssueId) -> list[BlockerReference]:
+    def list_unresolved_merge_blocker_references(self, pull: IssueId) -> list[BlockerReference]:
         """List the unresolved references to blockers of ``pull`` and of the issues that it closes, waived or not."""
-        items = (pull, *list_issues_to_close(pull, self))
+        items = (pull, *list_issues_pull_is_said_to_close(pull, self))
         references = dict.fromkeys(
-            reference for item in items for reference in self.find_blocker_references(item)
+            reference
+            for item in items
+            for reference in self.find_possibly_unresolved_blocker_references(item)
         )
         return [
             reference
@@ -600,7 +623,7 @@ class Work(DependencyGraph):
             if reference.is_unresolved(self.sees) and not reference.by_order
         ]
 
-    def _is_imposed_by_others(self, dependency: Dependency) -> bool:
+    def _is_stated_by_other_than_pull_author(self, dependency: Dependency) -> bool:
         """Return whether somebody other than the pull request's author states ``dependency``, outside the
         description.
         """
@@ -612,12 +635,12 @@ class Work(DependencyGraph):
         )
         return any(source.provenance.by != author.id for source in sources if source is not None)
 
-    def find_open_work(self, item: IssueId) -> tuple[IssueId, ...]:
+    def find_open_child_work_items(self, item: IssueId) -> tuple[IssueId, ...]:
         """Return the open items in the direct work of ``item``, except those that wait for it and are not its parts.
 
         Master issues that only coordinate each other do not count as each other's work.
         """
-        if not (work_items := self.find_work_items(item)):
+        if not (work_items := self.find_child_work_items(item)):
             return ()
         parts = self.find_parts(item)
         dependents = self.find_stated_dependents(item)
@@ -638,11 +661,11 @@ class Work(DependencyGraph):
         blockers = (
             blocker.item for blocker in self.find_blockers(item) if self.is_open(blocker.item)
         )
-        return [*dict.fromkeys((*blockers, *self.find_open_work(item)))]
+        return [*dict.fromkeys((*blockers, *self.find_open_child_work_items(item)))]
 
     def list_open_containing_items(self, item: IssueId) -> list[IssueId]:
         """List the open items whose open work includes the open ``item``. This is the inverse of
-        :meth:`find_open_work`.
+        :meth:`find_open_child_work_items`.
         """
         containing_items = set[IssueId]()
         for alias in self.list_item_and_duplicates(item):
@@ -668,21 +691,21 @@ class Work(DependencyGraph):
         reasons = tuple(
             reason for reason in self.explain_status(item).reasons if reason.why in preventing_kinds
         )
-        if not reasons and self.has_unreachable_work(item):
+        if not reasons and self.has_open_work_in_unreachable_repos(item):
             return (StatusReason(ReasonKind.UNRESOLVED),)
         return reasons
 
 
 def build_work_for_readers(
     state: State, reader_repo: RepoId | None, now: Instant | None = None
-) -> Work:
+) -> WorkModel:
     """Build the model of work as the readers of the repository ``reader_repo`` may see it.
 
     If ``reader_repo`` is None, the model has everything, even the repositories that are out of reach.
     """
     if reader_repo is None:
-        return Work(state, state.repositories.__contains__, now)
+        return WorkModel(state, state.repositories.__contains__, now)
     sees = cache(lambda repo: may_readers_know(state, repo, reader_repo))
-    return Work(
+    return WorkModel(
         state, sees, now, lambda repo: may_readers_know_if_reachable(state, repo, reader_repo)
     )

@@ -8,13 +8,13 @@ from bot.vocabulary import IssueId, Relation
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.pulls import has_pull_as_parent
-from bot.work.status import Work, build_work_for_readers
+from bot.work.status import WorkModel, build_work_for_readers
 
 MAX_DEPENDENCIES_READ = 200
 """The maximum number of dependencies of one item that a decision reads. It treats the rest as not done."""
 
 
-def find_status_inputs(item: IssueId, state: State) -> Iterator[IssueId]:
+def find_items_to_read_for_status(item: IssueId, state: State) -> Iterator[IssueId]:
     """Yield the items that a decision must read to know the status of ``item``.
 
     If the item has very many open parts, only the first ones are included.
@@ -52,11 +52,13 @@ def find_status_inputs(item: IssueId, state: State) -> Iterator[IssueId]:
     open_pulls = [*filter(work.is_open, neighbours.implemented_by)]
     yield from islice(open_pulls or neighbours.implemented_by, MAX_DEPENDENCIES_READ)
     open_parts = (
-        part for part in work.find_work_items(item) if work.is_open(work.resolve_duplicate(part))
+        part
+        for part in work.find_child_work_items(item)
+        if work.is_open(work.resolve_duplicate(part))
     )
     # Without open work, the parts that are done tell whether it is a finished epic.
     deciding_parts: Iterable[IssueId] = (
-        open_parts if work.find_open_work(item) else work.find_work_items(item)
+        open_parts if work.find_open_child_work_items(item) else work.find_child_work_items(item)
     )
     for related in islice(deciding_parts, MAX_DEPENDENCIES_READ):
         yield from (
@@ -65,19 +67,21 @@ def find_status_inputs(item: IssueId, state: State) -> Iterator[IssueId]:
         )
 
 
-def _find_predecessors_past_dropped(item: IssueId, work: Work) -> Iterator[IssueId]:
+def _find_predecessors_past_dropped(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items that the order of a plan puts right before ``item``, and also those before any dropped ones."""
 
     def find_earlier_items(later: IssueId) -> Iterable[IssueId]:
         return (
-            work.find_predecessors(later) if later == item or is_dropped(later, work.state) else ()
+            work.find_predecessors_in_plan_order(later)
+            if later == item or is_dropped(later, work.state)
+            else ()
         )
 
     return find_reachable(item, find_earlier_items)
 
 
-def find_merge_inputs(pull: IssueId, state: State) -> Iterator[IssueId]:
-    """Yield the items that a decision must read to compute :meth:`Work.find_merge_dependencies` for ``pull``."""
+def find_items_to_read_for_merge_dependencies(pull: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the items that a decision must read to compute :meth:`WorkModel.find_merge_dependencies` for ``pull``."""
     closing_links = (
         link for link in state.links_of.get(pull, ()) if link.relation is Relation.CLOSES
     )
@@ -91,4 +95,4 @@ def find_merge_inputs(pull: IssueId, state: State) -> Iterator[IssueId]:
             (link.target for link in closing_links if link.source == pull), MAX_DEPENDENCIES_READ
         ),
     ):
-        yield from find_status_inputs(item, state)
+        yield from find_items_to_read_for_status(item, state)

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 
 from bot.record.text import Span, TextLookup
-from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, Taken
+from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, TakenReason
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
@@ -22,7 +22,7 @@ def render_status(status: Status, language: Language) -> Markdown:
     return TEXTS[language].status(value=status.value)
 
 
-def render_taken(taken: Taken, language: Language) -> Markdown:
+def render_who_took_issue(taken: TakenReason, language: Language) -> Markdown:
     """Render who has taken an issue, such as "claimed by `builder`".
 
     A login is formatted as code, so that nobody is notified.
@@ -54,7 +54,7 @@ def render_reason(
         else "",
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
-        taken=render_taken(reason.taken, language) if reason.taken else "",
+        taken=render_who_took_issue(reason.taken, language) if reason.taken else "",
         label=reason.label,
         quotes=_quote_spans(reason.quotes, words, language) if words else "",
         asker=reason.asker,

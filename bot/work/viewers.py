@@ -22,7 +22,7 @@ class ViewerGroup:
     unseen: frozenset[RepoId] = frozenset()
 
     @property
-    def excluding_groups(self) -> list[frozenset[RepoId]]:
+    def unseen_repos_as_single_groups(self) -> list[frozenset[RepoId]]:
         """Each repository of ``unseen`` as a group of its own, in the form that an event's ``unless_all`` takes."""
         return [frozenset({repo}) for repo in sorted(self.unseen)]
 
@@ -49,7 +49,7 @@ def group_viewers(*versions: Sequence[BlockerReference]) -> list[ViewerGroup]:
     to_divide = [ViewerGroup()]
     while to_divide and len(groups) < MAX_VIEWER_GROUPS:
         viewers = to_divide.pop()
-        repo = min(_find_dividing_repos(viewers, versions), default=None)
+        repo = min(_find_repos_that_split_viewer_group(viewers, versions), default=None)
         if repo is None:
             groups.append(viewers)
         else:
@@ -58,7 +58,7 @@ def group_viewers(*versions: Sequence[BlockerReference]) -> list[ViewerGroup]:
     return groups
 
 
-def _find_dividing_repos(
+def _find_repos_that_split_viewer_group(
     viewers: ViewerGroup, versions: Iterable[Sequence[BlockerReference]]
 ) -> Iterator[RepoId]:
     """Yield the repositories whose visibility would make members of ``viewers`` disagree on what is blocked."""

@@ -5,11 +5,11 @@ import socket
 
 import httpx
 
-from bot.webhooks.client_limits import Quota
+from bot.webhooks.client_limits import ClientQuota
 from tests.webhooks.deliveries import COMMENT, ISSUE, build_payload, build_signed_headers, sign
 
 PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
-MANY = Quota(in_all=100, by_address=100)
+MANY = ClientQuota(in_all=100, by_address=100)
 UNFINISHED = b"GET /livez HTTP/1.1\r\nhost: x\r\n"
 THE_REST = b"connection: close\r\n\r\n"
 WEBHOOK = (

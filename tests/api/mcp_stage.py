@@ -24,7 +24,7 @@ from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, ReplicaId
 
@@ -64,13 +64,13 @@ async def serve_mcp_endpoint(run: OperationRunner) -> AsyncIterator[tuple[str, s
         OperatorEndpoint("t", lambda _: pytest.fail("no operator")),
         McpSettings(deadline=DAY),
     )
-    rpc = RpcEndpoint(TOOLS.values(), run, lambda _: Grant("a", agent=True), tokens.group)
+    rpc = RpcEndpoint(TOOLS.values(), run, lambda _: ApiTokenGrant("a", agent=True), tokens.group)
     routes = [Route("/mcp", mcp), Route("/rpc", rpc.handle_request, methods=["POST"])]
     with open_listening_socket("127.0.0.1", 0) as listening:
         url, server = get_socket_url(listening), HttpServer(Starlette(routes=routes))
         work = asyncio.create_task(server.serve(sockets=[listening]))
         try:
-            yield url, await tokens.add(Grant("a", agent=True))
+            yield url, await tokens.add(ApiTokenGrant("a", agent=True))
         finally:
             server.should_exit = True
             await work

@@ -15,7 +15,7 @@ from structlog.testing import capture_logs
 
 from bot.api.connection import ConnectionLimits, build_default_limits
 from bot.vocabulary import DAY
-from bot.webhooks.client_limits import Quota, get_client_address
+from bot.webhooks.client_limits import ClientQuota, get_client_address
 from bot.webhooks.endpoint import MAX_BODY_BYTES
 from bot.webhooks.metrics import LOG_INTERVAL_SECONDS, RequestMetrics
 from tests.api.harness import (
@@ -93,7 +93,7 @@ def test_endless_header_or_trailer_closes_the_connection(begun: bytes) -> None:
 
 def test_oldest_waiting_connection_is_evicted_for_webhook_at_connection_limit() -> None:
     refused: list[str] = []
-    limits = ConnectionLimits(Quota(in_all=3, by_address=100))
+    limits = ConnectionLimits(ClientQuota(in_all=3, by_address=100))
     with serve_app(EndpointHarness().build_router(), refused.append, limits) as url:
         held = [connect_and_send(url, UNFINISHED) for _ in range(3)]
         head, body = build_raw_webhook(2_000)
@@ -108,7 +108,8 @@ def test_oldest_waiting_connection_is_evicted_for_webhook_at_connection_limit() 
 
 def test_connection_limit_per_address_does_not_apply_to_the_proxy() -> None:
     with serve_app(
-        EndpointHarness().build_router(), limits=ConnectionLimits(Quota(in_all=100, by_address=2))
+        EndpointHarness().build_router(),
+        limits=ConnectionLimits(ClientQuota(in_all=100, by_address=2)),
     ) as url:
         others = [
             connect_and_send(url, UNFINISHED, source) for source in (OTHER_STRANGER, *[PROXY] * 5)
@@ -131,7 +132,7 @@ def test_connection_limit_is_half_of_the_open_file_limit() -> None:
 
 
 def test_largest_unfinished_request_body_is_evicted_at_memory_limit() -> None:
-    house = EndpointHarness(memory=Quota(in_all=300_000, by_address=300_000))
+    house = EndpointHarness(memory=ClientQuota(in_all=300_000, by_address=300_000))
     large, small = build_raw_webhook(1_000_000), build_raw_webhook(200_000)
     with serve_app(house.build_router()) as url:
         first = connect_and_send(url, large[0] + large[1][:250_000])
@@ -150,7 +151,7 @@ def test_largest_unfinished_request_body_is_evicted_at_memory_limit() -> None:
 def test_memory_limit_per_address_does_not_apply_to_the_proxy() -> None:
     head, body = build_raw_webhook(250_000)
     with serve_app(
-        EndpointHarness(memory=Quota(in_all=300_000, by_address=200_000)).build_router()
+        EndpointHarness(memory=ClientQuota(in_all=300_000, by_address=200_000)).build_router()
     ) as url:
         assert b" 503 " in read_until_closed(connect_and_send(url, head + body[:220_000]))
         held = connect_and_send(url, head + body[:220_000], PROXY)

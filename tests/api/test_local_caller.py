@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 
-from bot.api.operation import Effect, Operation
+from bot.api.operation import Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.local import LocalRpcClient
 from bot.errors import Misconfigured, Outage
@@ -27,7 +27,7 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
 
     async with await asyncio.start_server(attend, "127.0.0.1", 0) as server:
         address = BotAddress(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
-        effect = Effect.READS if repeatable else Effect.CHANGES
+        effect = OperationEffect.READS if repeatable else OperationEffect.CHANGES
         seven = Operation(
             "seven", Nothing, int, lambda _: pytest.fail("a client runs no handler"), effect
         )

@@ -15,7 +15,7 @@ from starlette.datastructures import Headers
 from starlette.requests import Request
 from starlette.routing import Route
 
-from bot.api.operation import Effect, Operation
+from bot.api.operation import Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
@@ -25,11 +25,13 @@ from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.vocabulary import Duration
 from tests.webhooks.serving import serve_app
 
-ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), Effect.READS)
+ECHO = Operation(
+    "echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), OperationEffect.READS
+)
 LONG_TIMEOUTS = {"ecos-deadline": str(MAX_DEADLINE_MS)}
 
 
@@ -40,11 +42,11 @@ class Echo:
     calls: list[Headers] = field(default_factory=list)
     headers: Headers = field(default_factory=Headers)
 
-    def caller(self, request: Request) -> Grant:
+    def caller(self, request: Request) -> ApiTokenGrant:
         self.headers = request.headers
         return OPERATOR_GRANT
 
-    async def run(self, _: object, __: Grant, words: list[str]) -> str:
+    async def run(self, _: object, __: ApiTokenGrant, words: list[str]) -> str:
         self.calls.append(self.headers)
         if len(self.calls) <= self.outages:
             raise Outage("not now")
@@ -76,7 +78,7 @@ def call(
 ) -> str:
     async def once() -> str:
         async with aclosing(HttpxRpcClient(BotAddress(url, "token"), deadline)) as client:
-            effect = Effect.READS if repeatable else Effect.CHANGES
+            effect = OperationEffect.READS if repeatable else OperationEffect.CHANGES
             return await client.call(replace(ECHO, effect=effect), [*words])
 
     return asyncio.run(once())

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from bot.api.connection import ConnectionLimits
-from bot.webhooks.client_limits import Quota
+from bot.webhooks.client_limits import ClientQuota
 from tests.api.harness import (
     CHUNKED,
     MANY,
@@ -97,7 +97,7 @@ def test_request_being_handled_is_neither_timed_out_nor_evicted(clock: Clock) ->
             await send({"type": "http.response.start", "status": 200})
             await send({"type": "http.response.body"})
 
-    limits = ConnectionLimits(Quota(in_all=2, by_address=2), timeout=0.05)
+    limits = ConnectionLimits(ClientQuota(in_all=2, by_address=2), timeout=0.05)
     refused: list[str] = []
     with serve_app(slow, refused.append, limits) as url, ExitStack() as afterwards:
         afterwards.callback(go.set)  # else the server could not end after a failed assertion

@@ -6,7 +6,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from bot.app import Timeouts
+from bot.app import ReplicaTimeouts
 from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
@@ -19,7 +19,7 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from
 
-LONG_TIMEOUTS = Timeouts(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
+LONG_TIMEOUTS = ReplicaTimeouts(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
 """Timeouts that are long enough never to expire on a slow machine."""
 WAZAA = RepoName("gerivdb", "WAZAA")
 STORY = """
@@ -108,7 +108,7 @@ async def open_live_sandbox(
 
 @asynccontextmanager
 async def run_bot_in_sandbox(
-    sandbox: LiveSandbox, timeouts: Timeouts = LONG_TIMEOUTS
+    sandbox: LiveSandbox, timeouts: ReplicaTimeouts = LONG_TIMEOUTS
 ) -> AsyncIterator[Running]:
     """Run the bot in this process, with the sandbox's webhooks pointed at it and timeouts that suit a slow machine."""
     settings = sandbox.settings()

@@ -16,7 +16,7 @@ from bot.config.installation import (
 )
 from bot.errors import Outage
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.system.private_files import write_private_file
 
@@ -92,7 +92,9 @@ def test_agent_with_token_gets_installations_address_but_not_its_data_folder(use
 def test_runner_subprocess_can_neither_find_nor_replace_remembered_installation(
     user, folder, tmp_path, is_agent
 ):
-    job = LaunchJob(Profile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
+    job = LaunchJob(
+        AgentLaunchProfile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user
+    )
     variables = job.build_environment(agent=is_agent)
 
     assert variables["HOME"] == user["HOME"]

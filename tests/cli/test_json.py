@@ -11,7 +11,7 @@ from bot import __version__
 from bot.cli import main
 from bot.cli.client.ledger import LedgerView
 from bot.log.memory import MemoryHistory
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.state.model import State
 from bot.vocabulary import UserId
 from tests.cli.conftest import Ecos
@@ -140,6 +140,6 @@ def test_doctor_json_redacts_secrets(ecos: Ecos) -> None:
 def test_web_links_use_the_api_url_scheme_when_on_the_same_host(
     host: str, api_url: str, pages: str
 ) -> None:
-    state = State(app=AppSeen("ecos", UserId(1), host))
+    state = State(app=AppIdentitySeen("ecos", UserId(1), host))
 
     assert LedgerView(MemoryHistory(), state, api_url).build_audience().pages == pages

@@ -10,7 +10,7 @@ import pytest
 import structlog
 
 from bot.cli.output.logs import configure_logs
-from bot.cli.output.redaction import Redaction, list_secret_settings
+from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.github.port import GitHub
 from bot.log.history import HistoryReader
@@ -54,7 +54,7 @@ def logged(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> Iterator[Calla
             "ECOS_LLM_BASE_URL": "http://me:pass%2Fword@127.0.0.1/v1",
             "OPENAI_API_KEY": SECRETS["key of a model"],
         }
-        configure_logs(Redaction(list_secret_settings(environment)))
+        configure_logs(SecretRedactor(list_secret_settings(environment)))
         return lambda: [json.loads(line) for line in capsys.readouterr().err.splitlines()]
 
     yield begin
@@ -108,7 +108,7 @@ def test_log_fields_without_secrets_are_unchanged(logged: Callable[[], Lines]) -
 
 
 def test_empty_or_one_character_secret_is_not_redacted() -> None:
-    assert Redaction(["", "a"])("a cat") == "a cat"
+    assert SecretRedactor(["", "a"])("a cat") == "a cat"
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from bot.cli.client.ledger import get_app_or_default
 from bot.cli.index import COMMANDS_BY_NAME, COMMENT_COMMANDS_MODULE, Entry
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.command_spec import CommandPlace
 from bot.commands.parser import parse_terminal_command
 from bot.errors import BrokenInvariant
@@ -57,7 +57,7 @@ def test_every_example_in_the_command_index_parses(entry: Entry) -> None:
     if entry.module == COMMENT_COMMANDS_MODULE:
         grammar = name_lookup.get_thread_grammar(State(), get_app_or_default(State()), None)
         named = [re.sub(r"^(?=\w+#)", "acme/", word) for word in words]
-        assert not isinstance(parse_terminal_command([entry.name, *named], grammar), Mistake)
+        assert not isinstance(parse_terminal_command([entry.name, *named], grammar), CommandMistake)
     elif not isinstance(context.command, click.Group):
         assert context.command.make_parser(context).parse_args(words)[1] == []
 

@@ -38,7 +38,7 @@ class Meshes:
         """Start the mesh of the member ``name``. It connects to the members that were started before."""
         replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
         mesh = Mesh(group, replica, self.issue_credentials(name, authority))
-        mesh.set_expected_members(dict(self.addresses), ())
+        mesh.update_connections_and_revocations(dict(self.addresses), ())
         listening = open_listening_socket("127.0.0.1", 0)
         self.addresses[name] = f"127.0.0.1:{listening.getsockname()[1]}"
         self.tasks[mesh] = asyncio.create_task(mesh.run(listening))

@@ -8,7 +8,7 @@ from typing import cast
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
 from bot.cluster.raft.journal import to_node_id, to_replica_id
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.log.history import History
 from bot.log.memory import MemoryHistory
@@ -94,7 +94,7 @@ class RaftTestGroup:
         self.now = Instant(now)
         self.wire = FakeRaftNetwork()
         ids = [NodeId(number) for number in range(1, size + 1)]
-        self.founders = Configuration(JointMajority(Majority(frozenset(ids))))
+        self.founders = Configuration(JointMajority(MajorityQuorum(frozenset(ids))))
         self.histories: dict[NodeId, History] = {node: disk(node) for node in ids}
         for node in ids:
             self.start(node, fresh=True)

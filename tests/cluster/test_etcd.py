@@ -13,7 +13,7 @@ import pytest
 
 from bot.cluster.etcd import sweeper
 from bot.cluster.etcd.batch import Batch
-from bot.cluster.etcd.election import Election
+from bot.cluster.etcd.election import EtcdElection
 from bot.cluster.etcd.founding import upload_log
 from bot.cluster.etcd.gateway import TRANSACTION_PATH
 from bot.cluster.etcd.keys import build_transaction, get_revision
@@ -33,11 +33,11 @@ from bot.errors import Misconfigured
 from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.history import Change, Vote
 from bot.log.ledger import Ledger
-from bot.log.port import Guarantees, ReplicaRole
+from bot.log.port import LogGuarantees, ReplicaRole
 from bot.log.solo import SoloLog
 from bot.record import codec
 from bot.record.entry import Proposal
-from bot.record.payload import Erased
+from bot.record.payload import TextsErased
 from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId, RepoId
 from tests.cluster.etcd_group import (
@@ -70,7 +70,9 @@ def make_texts(count: int, size: int = 1) -> list[Text]:
 
 
 def make_erasure_batch(*gone: Text) -> list[Proposal]:
-    return [codec.encode(Erased(tuple(text.id for text in gone), "asked"), "erase")]
+    return [
+        codec.encode_as_proposal(TextsErased(tuple(text.id for text in gone), "asked"), "erase")
+    ]
 
 
 def run_in_new_group(etcd: EtcdCluster, story: Story) -> None:
@@ -85,7 +87,9 @@ async def concurrent_appends_share_one_transaction(group: EtcdGroup) -> None:
     leader = await group.start_leader()
     await asyncio.gather(*(leader.append(make_received_batch(str(n))) for n in range(200)))
     assert len(await group.list_stored_keys(LOG_PREFIX)) == 2
-    assert leader.guarantees == Guarantees(True, replicas=2, tolerated_crashes=1, byzantine=False)
+    assert leader.guarantees == LogGuarantees(
+        True, replicas=2, tolerated_crashes=1, byzantine=False
+    )
 
 
 async def batch_is_committed_once_when_the_response_is_lost(group: EtcdGroup) -> None:
@@ -396,7 +400,7 @@ def without_condition(nth: int) -> Any:
     return lambda *given: [condition for n, condition in enumerate(real(*given)) if n != nth]
 
 
-async def confirm_without_asking_etcd(self: Election, fence: object) -> None:
+async def confirm_without_asking_etcd(self: EtcdElection, fence: object) -> None:
     if fence != self.fence:
         raise NotCommitted
 
@@ -421,7 +425,7 @@ BUGS = {
         lagging_replica_catches_up_after_a_compaction,
     ),
     "confirms without asking": (
-        (Election, "confirm_leadership", confirm_without_asking_etcd),
+        (EtcdElection, "confirm_leadership", confirm_without_asking_etcd),
         a_replaced_leader_is_not_confirmed,
     ),
     "texts are not erased": ((EtcdEntry, "erased_texts", ()), the_next_leader_deletes_erased_texts),

@@ -9,7 +9,7 @@ import pytest
 import uvloop
 from structlog.testing import capture_logs
 
-from bot.cluster.gossip import GOSSIP_TOPIC, Gossip, encode
+from bot.cluster.gossip import GOSSIP_TOPIC, GossipDriver, encode
 from bot.consensus.gossip.messages import Pull
 from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES, Health, Standing
 from bot.lab.simulation.gossip.members import Gossiper, Store, Written
@@ -192,7 +192,9 @@ def test_gossip_logs_each_kind_of_error_once_and_keeps_running(tmp_path: Path) -
     async def story() -> None:
         async with open_meshes(tmp_path, "a", "b") as group, asyncio.TaskGroup() as tasks:
             got: list[bytes] = []
-            a, b = (Gossip(group.all[n], stores[n], lambda: "ab", got.append, n) for n in (0, 1))
+            a, b = (
+                GossipDriver(group.all[n], stores[n], lambda: "ab", got.append, n) for n in (0, 1)
+            )
             running = [tasks.create_task(gossip.run()) for gossip in (a, b)]
             await asyncio.sleep(0)
             for body in (b"", b"\xc1", encode(["Newer"]), encode(Pull(1, [(("t", "b"), -1)]))):

@@ -2,24 +2,24 @@
 
 from bot.cluster.frame import encode_proposal
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import PersistRequest
-from bot.log.history import ENTRIES_PER_PAGE, Slot
+from bot.log.history import ENTRIES_PER_PAGE, LogSlot
 from bot.log.memory import MemoryHistory
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Term
 
 ME = NodeId(1)
-FOUNDERS = Configuration(JointMajority(Majority(frozenset({ME}))))
+FOUNDERS = Configuration(JointMajority(MajorityQuorum(frozenset({ME}))))
 LONG = ENTRIES_PER_PAGE * 2
 
 
 class PageCountingMemory(MemoryHistory):
     pages = 0
 
-    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[LogSlot, ...]:
         self.pages += limit == ENTRIES_PER_PAGE
         return super().slots(after, limit)
 

@@ -149,7 +149,7 @@ def test_peer_with_another_protocol_version_is_rejected(play: Play) -> None:
 def test_member_with_revoked_certificate_is_disconnected_and_stops(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
-        a.set_expected_members({}, {b.me.serial})
+        a.update_connections_and_revocations({}, {b.me.serial})
         assert not a.connected
         with pytest.raises(Misconfigured, match="b was removed"):
             await group.tasks[b]
@@ -161,7 +161,7 @@ def test_member_with_fixed_id_cannot_be_removed_by_a_peer_or_claim_another_id(pl
     async def story(group: Meshes) -> None:
         a, b = group.all
         b._fixed_ids = {"a": a.me.replica, "b": b.me.replica}
-        a.set_expected_members({}, {b.me.serial})
+        a.update_connections_and_revocations({}, {b.me.serial})
         await until(lambda: "a" in b.connection_problems)
         assert not b._removed
 

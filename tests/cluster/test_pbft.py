@@ -15,7 +15,7 @@ from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown, Refused
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import Proposal
-from bot.record.payload import Erased
+from bot.record.payload import TextsErased
 from bot.record.text import Place, make_salted_text
 from bot.vocabulary import RepoId
 from tests.cluster.meshes import until
@@ -116,7 +116,9 @@ async def test_erased_text_is_in_no_file_and_lagging_replica_catches_up_without_
     async with open_pbft_group(tmp_path) as group:
         await group.stop(4)
         await group.engines[0].append([Proposal("note", "key", b"{}", (secret, kept))])
-        await group.engines[0].append([codec.encode(Erased((secret.id,), "asked"), "key")])
+        await group.engines[0].append(
+            [codec.encode_as_proposal(TextsErased((secret.id,), "asked"), "key")]
+        )
         await until(lambda: group.ledgers_agree)
         group.start(4)
         await until(lambda: group.ledgers_agree)
@@ -130,7 +132,9 @@ async def test_duplicate_webhook_does_not_restore_erased_text(tmp_path: Path) ->
     webhook = [Proposal("received", "delivery", b"{}", (secret,))]
     async with open_pbft_group(tmp_path) as group:
         first = await asyncio.gather(*(group.engines[node].append(webhook) for node in (1, 2)))
-        await group.engines[0].append([codec.encode(Erased((secret.id,), "asked"), "key")])
+        await group.engines[0].append(
+            [codec.encode_as_proposal(TextsErased((secret.id,), "asked"), "key")]
+        )
 
         again = await group.engines[2].append(webhook)
 

@@ -11,7 +11,7 @@ from bot.cluster.raft.journal import to_replica_id
 from bot.cluster.raft.settings import DEFAULT_RAFT_OPTIONS, MIB, MemberBootstrap
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
-from bot.log.history import ENTRIES_PER_PAGE, Change, History, Slot, Vote
+from bot.log.history import ENTRIES_PER_PAGE, Change, History, LogSlot, Vote
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.log.port import TERM_STARTED, Electorate
@@ -28,18 +28,18 @@ SOME = [Proposal("received", "k", b"")]
 class ReadCountingLedger(Ledger):
     read_slots = 0
 
-    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[LogSlot, ...]:
         found = super().slots(after, limit)
         self.read_slots += len(found)
         return found
 
 
 def write_solo_log(history: History, entries: int) -> History:
-    first = Slot(Index(1), Term(1), TERM_STARTED, "8c1e-a-uuid", b"", Instant(1), (WORDS,))
+    first = LogSlot(Index(1), Term(1), TERM_STARTED, "8c1e-a-uuid", b"", Instant(1), (WORDS,))
     history.write(Change(Vote(Term(1)), slots=[first], commit_to=Index(1)))
     for start in range(2, entries + 1, 1_000):
         some = map(Index, range(start, min(start + 1_000, entries + 1)))
-        slots = [Slot(at, Term(1), "received", str(at), bytes(400), Instant(1)) for at in some]
+        slots = [LogSlot(at, Term(1), "received", str(at), bytes(400), Instant(1)) for at in some]
         history.write(Change(slots=slots, commit_to=slots[-1].index))
     return history
 
@@ -157,7 +157,7 @@ def test_learner_catches_up_in_bounded_chunks_and_resumes_after_restart(
 def test_page_of_ledger_entries_is_limited_by_total_text_size(tmp_path: Path) -> None:
     texts = [make_salted_text(letter * (MIB // 2 + 1), bytes(16)) for letter in "abc"]
     slots = tuple(
-        Slot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,))
+        LogSlot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,))
         for at, text in enumerate(texts, 1)
     )
     with Ledger(tmp_path / "1") as ledger:

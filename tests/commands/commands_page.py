@@ -9,7 +9,7 @@ from typing import Any
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.feature_list import register_features
-from bot.text.relations import RELATION_WORDS, get_canonical_word
+from bot.text.relations import RELATION_WORDS, get_canonical_relation_word
 
 _HEAD = """\
 <!-- Written by `python -m tests.commands.commands_page`; a test fails when it is stale. -->
@@ -91,7 +91,9 @@ def _render_command_section(row: CommandSpec[Any]) -> str:
 def _render_relation_rows() -> str:
     words: dict[str, tuple[list[str], list[str]]] = {}
     for relation, inverse, wordings in RELATION_WORDS:
-        words.setdefault(get_canonical_word(relation, False), ([], []))[inverse].append(wordings)
+        words.setdefault(get_canonical_relation_word(relation, False), ([], []))[inverse].append(
+            wordings
+        )
     return "".join(
         f"| {relation} | {', '.join(direct)} | {', '.join(inverse)} |\n"
         for relation, (direct, inverse) in words.items()

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from bot.commands.arguments import Arguments, ArgumentSlot
+from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.catalogue import (
     find_command_spec,
     format_canonical_command,
@@ -25,12 +25,12 @@ from bot.commands.command_spec import CommandSpec
 from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.features.drafts.commands import Docs
 from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Permission
 from tests.commands.commands_page import render_commands_page
 
 PAGE = Path(__file__).parents[2] / "docs/reference/commands.md"
-GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
+GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))
 
 # Said twice on purpose, here and in the row, so that no right slips. Those of a new feature stand in its conversations.
 RIGHTS = {
@@ -99,7 +99,7 @@ def test_help_names_options_needing_a_higher_permission_than_their_command() -> 
 
 def test_every_argument_slot_is_used_by_some_command() -> None:
     assert {slot for row in list_command_specs() for slot in row.slots} == set(ArgumentSlot)
-    assert Arguments().get_filled_slots() == frozenset()
+    assert ParsedArguments().get_filled_slots() == frozenset()
 
 
 def test_generated_commands_reference_page_is_up_to_date(

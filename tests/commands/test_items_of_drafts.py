@@ -3,9 +3,9 @@
 import pytest
 
 from bot.commands.catalogue import format_canonical_command
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_terminal_command
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
 
 @pytest.mark.parametrize(
@@ -31,11 +31,11 @@ from bot.text.relations import build_grammar
 def test_draft_commands_accept_a_positional_issue_and_never_drop_a_flag(
     line: str, meant: str | None
 ) -> None:
-    command = parse_terminal_command(line.split(), build_grammar())
+    command = parse_terminal_command(line.split(), build_grammar_settings())
 
     found = (
         None
-        if isinstance(command, Mistake)
+        if isinstance(command, CommandMistake)
         else format_canonical_command(command).removeprefix("/ecos ")
     )
     assert found == meant

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.command import Help, Mistake, Status, Why
+from bot.commands.command import CommandMistake, Help, Status, Why
 from bot.commands.parser import (
     MAX_COMMAND_LINE_LENGTH,
     MAX_COMMANDS_PER_TEXT,
@@ -12,15 +12,15 @@ from bot.commands.parser import (
 from bot.features.links.commands import Link
 from bot.record.message import MistakeKind
 from bot.text.escape import MAX_QUOTE_CHARS
-from bot.text.mentions import Mention
-from bot.text.relations import build_grammar
+from bot.text.mentions import ItemMention
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Relation
 
-GRAMMAR = build_grammar(aliases=("FLUENCE",), slug="shepherd")
+GRAMMAR = build_grammar_settings(aliases=("FLUENCE",), slug="shepherd")
 
 
-def fluence(number: int) -> Mention:
-    return Mention(None, "FLUENCE", number, 0, 0)
+def fluence(number: int) -> ItemMention:
+    return ItemMention(None, "FLUENCE", number, 0, 0)
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,7 @@ def test_cli_parse_error_locates_the_typo_and_suggests_a_correction() -> None:
 
     mistake = parse_terminal_command(argv, GRAMMAR)
 
-    assert isinstance(mistake, Mistake)
+    assert isinstance(mistake, CommandMistake)
     assert " ".join(argv)[mistake.start : mistake.end] == "uzes"
     assert mistake.suggestion == "uses"
 
@@ -59,7 +59,7 @@ def test_cli_parse_error_locates_the_typo_and_suggests_a_correction() -> None:
 def test_hidden_characters_are_refused_on_the_terminal_too() -> None:
     mistake = parse_terminal_command(["status", "FLUENCE\u200b#20"], GRAMMAR)
 
-    assert isinstance(mistake, Mistake)
+    assert isinstance(mistake, CommandMistake)
     assert mistake.kind is MistakeKind.HIDDEN_CHARACTERS
 
 
@@ -75,7 +75,7 @@ def test_parsed_command_and_issue_reference_keep_their_offsets_in_the_comment() 
     (placed,) = parse_commands(source, GRAMMAR)
 
     assert isinstance(placed.command, Why)
-    assert isinstance(placed.command.subject, Mention)
+    assert isinstance(placed.command.subject, ItemMention)
     assert source[placed.command.subject.start : placed.command.subject.end] == "FLUENCE #20"
     assert source[placed.start : placed.end] == "/ecos why FLUENCE #20"
 
@@ -83,14 +83,14 @@ def test_parsed_command_and_issue_reference_keep_their_offsets_in_the_comment() 
 def test_overlong_command_line_gives_a_too_long_error() -> None:
     (placed,) = parse_commands("/ecos why " + "x" * MAX_COMMAND_LINE_LENGTH, GRAMMAR)
 
-    assert placed.command == Mistake(MistakeKind.TOO_LONG, 0, MAX_QUOTE_CHARS)
+    assert placed.command == CommandMistake(MistakeKind.TOO_LONG, 0, MAX_QUOTE_CHARS)
 
 
 def test_commands_beyond_the_per_comment_limit_give_a_single_error() -> None:
     placed = parse_commands("/ecos help\n" * 50, GRAMMAR)
 
     assert len(placed) == MAX_COMMANDS_PER_TEXT + 1
-    assert isinstance(placed[-1].command, Mistake)
+    assert isinstance(placed[-1].command, CommandMistake)
     assert placed[-1].command.kind is MistakeKind.TOO_MANY_COMMANDS
 
 
@@ -98,13 +98,13 @@ def test_duplicate_or_malformed_link_source_is_a_parse_error() -> None:
     twice = parse_terminal_command(["link", "#1", "from", "#2", "from", "#3"], GRAMMAR)
     badly = parse_terminal_command(["link", "#1", "from", "3"], GRAMMAR)
 
-    assert isinstance(twice, Mistake)
+    assert isinstance(twice, CommandMistake)
     assert twice.kind is MistakeKind.TOO_MANY_ARGUMENTS
-    assert badly == Mistake(MistakeKind.BAD_REFERENCE, 13, 14, "link", "#3")
+    assert badly == CommandMistake(MistakeKind.BAD_REFERENCE, 13, 14, "link", "#3")
 
 
 def test_very_long_unknown_command_gets_no_suggestion() -> None:
     mistake = parse_terminal_command(["l" * 500], GRAMMAR)
 
-    assert isinstance(mistake, Mistake)
+    assert isinstance(mistake, CommandMistake)
     assert (mistake.suggestion, mistake.end) == (None, MAX_QUOTE_CHARS)

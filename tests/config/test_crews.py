@@ -9,7 +9,7 @@ import pytest
 
 from bot.config.crews import find_crew_python, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.settings import UNBOUNDED, CrewSettings, Price
+from bot.crews.settings import UNBOUNDED, CrewSettings, TokenPrice
 from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
 
@@ -45,7 +45,7 @@ def test_llm_provider_key_price_and_budgets_are_read_from_the_environment(tmp_pa
         }
     )
 
-    assert read.model.price == Price(2_500_000, 10_000_000)
+    assert read.model.price == TokenPrice(2_500_000, 10_000_000)
     assert (read.model.name, read.model.key) == ("openai/some-model", "s3cret")
     assert "s3cret" not in repr(read)
     assert read.run == ModelUsage(9, 8, 7_000, 500_000)

@@ -6,7 +6,7 @@ import pytest
 
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from tests.text.statements import find_links
 
 SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
@@ -98,5 +98,7 @@ def test_github_web_url_is_derived_from_any_spelling_of_the_api_url(api: str, pa
     shown = pages.replace("redirect.", "")
 
     assert read.item_link_base_url == pages
-    (claim,) = find_links(f"{shown}/o/r/issues/3", build_grammar(hosts=(read.github_host,)))
+    (claim,) = find_links(
+        f"{shown}/o/r/issues/3", build_grammar_settings(hosts=(read.github_host,))
+    )
     assert (claim.mention.owner, claim.mention.repo, claim.mention.number) == ("o", "r", 3)

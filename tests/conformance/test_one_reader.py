@@ -16,7 +16,7 @@ from bot.github.port import GitHubAnswer
 from bot.record.inbound import CommentWritten, ItemWritten
 from bot.record.snapshots import Actor
 from bot.vocabulary import DeliveryId, TextId, Visibility
-from bot.webhooks.translate import Texts, Translated, translate
+from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import ISSUE, REPOSITORY
 
 Json = dict[str, Any]
@@ -38,7 +38,7 @@ def compare(event: str, payload: Json) -> Counter[str]:
     """
     texts = Texts(lambda: bytes(16), is_agent=lambda bot, repo: True)
     translated = translate(event, DeliveryId("guid"), json.dumps(payload).encode(), texts)
-    assert isinstance(translated, Translated)
+    assert isinstance(translated, TranslatedDelivery)
     written, compared = translated.inbound, Counter[str]()
     if not isinstance(written, ItemWritten | CommentWritten):
         return compared

@@ -21,7 +21,7 @@ from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Received
 from bot.vocabulary import DeliveryId, Index, Instant, Term, Visibility
-from bot.webhooks.translate import EVENTS, Malformed, Texts, Translated, translate
+from bot.webhooks.translate import EVENTS, Malformed, Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import build_signed_headers
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serve_app
@@ -63,7 +63,7 @@ def encode_json(document: Any) -> bytes:
     return json.dumps(document).encode()
 
 
-def try_translate(event: str, body: bytes) -> Translated | None:
+def try_translate(event: str, body: bytes) -> TranslatedDelivery | None:
     """Translate a webhook body, or return None if it is ignored or malformed. Any error but ``Malformed``
     propagates.
     """
@@ -71,12 +71,12 @@ def try_translate(event: str, body: bytes) -> Translated | None:
         found = translate(event, DeliveryId("guid"), body, Texts(lambda: bytes(16)))
     except Malformed:
         return None
-    return found if isinstance(found, Translated) else None
+    return found if isinstance(found, TranslatedDelivery) else None
 
 
-def round_trip_through_log(translated: Translated) -> Any:
+def round_trip_through_log(translated: TranslatedDelivery) -> Any:
     """Encode the translated webhook as a log entry, and return what decoding that entry gives."""
-    proposal = codec.encode(Received(translated.inbound), "42:guid", translated.texts)
+    proposal = codec.encode_as_proposal(Received(translated.inbound), "42:guid", translated.texts)
     entry = Entry(Index(1), Term(1), proposal.kind, proposal.key, proposal.payload, Instant(0))
     received = codec.decode(entry)
     assert isinstance(received, Received)
@@ -102,9 +102,9 @@ def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
         "ItemTransferred": 1,
         "RepositoryChanged": 13,
         "InstallationChanged": 10,
-        "CheckAsked": 5,
+        "CheckRerunOrActionRequested": 5,
         "MergeGroupChanged": 2,
-        "WorkflowRan": 8,
+        "CiRunEnded": 8,
         "ReviewDismissed": 1,
     }
 
@@ -116,7 +116,7 @@ def test_recorded_webhooks_of_unsubscribed_events_are_ignored(recordings: Record
                 translate(
                     event, DeliveryId("guid"), encode_json(example), Texts(lambda: bytes(16))
                 ),
-                Translated,
+                TranslatedDelivery,
             )
 
 
@@ -146,7 +146,9 @@ def test_user_text_from_webhooks_is_not_stored_in_log_payloads(recordings: Recor
     for event, example in recordings:
         translated = try_translate(event, encode_json(example))
         for text in translated.texts if translated else ():
-            proposal = codec.encode(Received(translated.inbound), "k") if translated else None
+            proposal = (
+                codec.encode_as_proposal(Received(translated.inbound), "k") if translated else None
+            )
             if proposal and len(text.content) > 20:
                 assert text.content.encode() not in proposal.payload
 

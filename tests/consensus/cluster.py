@@ -6,14 +6,14 @@ Nothing happens unless the test calls a method, and messages to or from an isola
 from collections.abc import Iterable, Sequence
 from itertools import count
 
-from bot.consensus.quorum import JointMajority, Majority, NodeId
-from bot.consensus.raft.entry import Command, CommandId, Entry, Position, Snapshot
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
+from bot.consensus.raft.entry import Command, CommandId, Entry, Position, RaftSnapshot
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.ready import PersistRequest, ProposalsDropped, ReadReady
+from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
@@ -27,7 +27,9 @@ def make_node_ids(*numbers: int) -> frozenset[NodeId]:
 
 def make_configuration(voters: Iterable[int], learners: Iterable[int] = ()) -> Configuration:
     """Build a Raft configuration with these voters and learners."""
-    return Configuration(JointMajority(Majority(make_node_ids(*voters))), make_node_ids(*learners))
+    return Configuration(
+        JointMajority(MajorityQuorum(make_node_ids(*voters))), make_node_ids(*learners)
+    )
 
 
 def make_proposal(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
@@ -40,7 +42,7 @@ def make_storage(configuration: Configuration, terms: Sequence[int] = ()) -> Mem
 
     Each entry holds a different proposal.
     """
-    disk = MemoryStorage(Snapshot(INITIAL_POSITION, configuration))
+    disk = MemoryStorage(RaftSnapshot(INITIAL_POSITION, configuration))
     entries = tuple(
         Entry(Index(1 + nth), Term(term), make_proposal(nth, origin=100 + term))
         for nth, term in enumerate(terms, 1)
@@ -72,7 +74,9 @@ class Cluster:
         self.wire: list[RaftMessage] = []
         self.delivered: list[RaftMessage] = []
         self.applied: dict[NodeId, list[Entry]] = {node: [] for node in everybody}
-        self.answers: dict[NodeId, list[ReadReady | Dropped]] = {node: [] for node in everybody}
+        self.answers: dict[NodeId, list[ReadReady | ProposalsDropped]] = {
+            node: [] for node in everybody
+        }
         self._reads = count(1)
         for node in everybody:
             self.start(node)
@@ -90,7 +94,7 @@ class Cluster:
         """Make ``node`` the leader, run until the cluster is idle, and return the node."""
         self.elect(node)
         self.settle()
-        assert self[node].member.role is Role.LEADER
+        assert self[node].member.role is RaftRole.LEADER
         return self[node]
 
     def elect(self, node: int) -> None:
@@ -98,7 +102,7 @@ class Cluster:
         for other in self.nodes.values():
             other.forget_leader()
         self[node].campaign()
-        while self[node].member.role is not Role.LEADER:
+        while self[node].member.role is not RaftRole.LEADER:
             assert any(peer.has_ready for peer in self.nodes.values()) or self.wire
             self.round()
 
@@ -112,14 +116,14 @@ class Cluster:
             self.round()
 
     def round(self) -> None:
-        """Let each node process its pending ``Ready``, then deliver all messages."""
+        """Let each node process its pending ``RaftReady``, then deliver all messages."""
         for node in self.nodes:
             if self.nodes[node].has_ready:
                 self.process_ready(node)
         self.deliver()
 
     def process_ready(self, node: int) -> None:
-        """Process one ``Ready`` of ``node`` in order: send the early messages, persist, send the late
+        """Process one ``RaftReady`` of ``node`` in order: send the early messages, persist, send the late
         messages, and apply.
         """
         name = NodeId(node)
@@ -170,7 +174,9 @@ class Cluster:
     def list_drop_reasons(self, node: int) -> list[str]:
         """Return the reasons that ``node`` has reported for dropped requests."""
         return [
-            answer.reason for answer in self.answers[NodeId(node)] if isinstance(answer, Dropped)
+            answer.reason
+            for answer in self.answers[NodeId(node)]
+            if isinstance(answer, ProposalsDropped)
         ]
 
     def list_read_indexes(self, read: ReadId, node: int) -> list[Index]:

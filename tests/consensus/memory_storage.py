@@ -1,6 +1,6 @@
 """In-memory Raft storage for tests and benchmarks that need no disk."""
 
-from bot.consensus.raft.entry import Entry, HardState, Position, Snapshot
+from bot.consensus.raft.entry import Entry, HardState, Position, RaftSnapshot
 from bot.consensus.raft.ready import PersistRequest
 from bot.consensus.raft.storage import limit_entries_by_size
 from bot.errors import BrokenInvariant
@@ -10,7 +10,9 @@ from bot.vocabulary import Index, Term
 class MemoryStorage:
     """A Raft member's storage that is kept in memory and lost when the process ends."""
 
-    def __init__(self, snapshot: Snapshot = Snapshot(), hard: HardState | None = None) -> None:
+    def __init__(
+        self, snapshot: RaftSnapshot = RaftSnapshot(), hard: HardState | None = None
+    ) -> None:
         last = snapshot.last
         self._hard = hard or HardState(last.term, None, last.index)
         self._snapshot = snapshot
@@ -20,7 +22,7 @@ class MemoryStorage:
     def read_hard_state(self) -> HardState:
         return self._hard
 
-    def read_snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> RaftSnapshot:
         return self._snapshot
 
     def get_first_index(self) -> Index:
@@ -55,7 +57,7 @@ class MemoryStorage:
             del self._entries[wanted.entries[0].index - self._compacted_position.index - 1 :]
             self._entries += wanted.entries
 
-    def save(self, snapshot: Snapshot) -> None:
+    def save(self, snapshot: RaftSnapshot) -> None:
         """Store a newer snapshot without removing any entries."""
         self._snapshot = snapshot
 

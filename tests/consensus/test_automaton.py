@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.consensus.raft.roles import ROLE_TRANSITIONS, Role, RoleChangeReason, get_next_role
+from bot.consensus.raft.roles import ROLE_TRANSITIONS, RaftRole, RoleChangeReason, get_next_role
 from bot.errors import BrokenInvariant
 from tests.consensus.roles_diagram import render_roles_diagram
 
@@ -31,16 +31,18 @@ def test_raft_role_diagram_in_the_docs_is_up_to_date(
 def test_raft_role_diagram_shows_every_transition_once() -> None:
     arrows = re.findall(r"^    (\w+) --> (\w+): (.+)$", render_roles_diagram(), re.MULTILINE)
 
-    shown = {(Role[a.upper()], RoleChangeReason(why)): Role[b.upper()] for a, b, why in arrows}
+    shown = {
+        (RaftRole[a.upper()], RoleChangeReason(why)): RaftRole[b.upper()] for a, b, why in arrows
+    }
     assert shown == ROLE_TRANSITIONS
     assert len(arrows) == len(ROLE_TRANSITIONS)
 
 
 def test_transition_table_enters_and_leaves_every_role_and_uses_every_reason() -> None:
-    assert {role for role, _ in ROLE_TRANSITIONS} == set(ROLE_TRANSITIONS.values()) == set(Role)
+    assert {role for role, _ in ROLE_TRANSITIONS} == set(ROLE_TRANSITIONS.values()) == set(RaftRole)
     assert {why for _, why in ROLE_TRANSITIONS} == set(RoleChangeReason)
 
 
 def test_undefined_role_transition_raises_broken_invariant() -> None:
     with pytest.raises(BrokenInvariant, match="no way leads from leader because of: would win"):
-        get_next_role(Role.LEADER, RoleChangeReason.PRE_WON)
+        get_next_role(RaftRole.LEADER, RoleChangeReason.PRE_WON)

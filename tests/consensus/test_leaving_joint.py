@@ -6,7 +6,7 @@ Otherwise the leader would propose that entry again forever.
 from dataclasses import replace
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
+from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.options import Options
 from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 
@@ -16,7 +16,7 @@ def test_leader_over_the_uncommitted_size_limit_still_leaves_joint_configuration
     cluster = Cluster(make_configuration((1, 2, 3)), options=options)
     cluster.lead(1)
     without = (Change(ChangeKind.REMOVE, NodeId(3)),)
-    cluster[1].propose(MembershipChange(without, Transition.IMPLICIT))
+    cluster[1].propose(MembershipChange(without, JointTransition.IMPLICIT))
     cluster[1].propose(make_proposal(1, data=bytes(100)))
     cluster.round()
     for node in (2, 3):

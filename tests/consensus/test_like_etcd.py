@@ -3,18 +3,18 @@
 import pytest
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
+from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index, Term
 from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 
 ONE, THREE = NodeId(1), NodeId(3)
 
 
-@pytest.mark.parametrize(("source", "role"), [(2, Role.FOLLOWER), (3, Role.LEADER)])
+@pytest.mark.parametrize(("source", "role"), [(2, RaftRole.FOLLOWER), (3, RaftRole.LEADER)])
 def test_higher_term_response_deposes_the_leader_only_if_sent_by_a_current_member(
-    source: NodeId, role: Role
+    source: NodeId, role: RaftRole
 ) -> None:
     cluster = Cluster(make_configuration([1, 2, 3]))
     leader = cluster.lead(1)
@@ -38,8 +38,8 @@ def test_leadership_transfer_to_the_leader_itself_cancels_a_pending_transfer() -
     assert cluster.list_applied_proposals(1) == [make_proposal(2).id]
 
 
-@pytest.mark.parametrize("transition", [Transition.IMPLICIT, Transition.EXPLICIT])
-def test_a_joint_configuration_without_a_change_is_refused(transition: Transition) -> None:
+@pytest.mark.parametrize("transition", [JointTransition.IMPLICIT, JointTransition.EXPLICIT])
+def test_a_joint_configuration_without_a_change_is_refused(transition: JointTransition) -> None:
     cluster = Cluster(make_configuration([1, 2, 3]))
     last = cluster.lead(1).member.log.last_index
 

@@ -1,6 +1,6 @@
 """Tests that nothing is applied twice when a message arrives during a member's disk write."""
 
-from bot.consensus.raft.entry import Entry, Position, Session, Snapshot
+from bot.consensus.raft.entry import Entry, Position, ProposerSession, RaftSnapshot
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.messages import AppendEntries, InstallSnapshot
 from bot.consensus.raft.node import RaftNode
@@ -25,8 +25,8 @@ def test_snapshot_received_while_applying_entries_supersedes_those_entries() -> 
     applying = node.take_ready()
     assert applying.apply == entries
 
-    sessions = {leader: Session(1, 0, {1: Index(2)})}
-    snapshot = Snapshot(Position(Index(5), Term(1)), after, sessions, b"state")
+    sessions = {leader: ProposerSession(1, 0, {1: Index(2)})}
+    snapshot = RaftSnapshot(Position(Index(5), Term(1)), after, sessions, b"state")
     node.step(InstallSnapshot(leader, me, Term(1), snapshot))
     disk.write(applying.persist)
     node.advance()

@@ -8,7 +8,7 @@ import pytest
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Entry, HardState, Opening, Position
-from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
+from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.messages import (
     AppendEntries,
     AppendEntriesResponse,
@@ -22,7 +22,7 @@ from bot.consensus.raft.messages import (
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
 from tests.consensus.cluster import (
@@ -41,7 +41,7 @@ LONG = 2 * Options().election_ticks
 
 
 def flush_ready(node: RaftNode, disk: MemoryStorage) -> tuple[RaftMessage, ...]:
-    """Persist the node's pending ``Ready`` to ``disk``, and return all messages that the node sends."""
+    """Persist the node's pending ``RaftReady`` to ``disk``, and return all messages that the node sends."""
     ready = node.take_ready()
     disk.write(ready.persist)
     node.advance()
@@ -64,7 +64,7 @@ def list_indexes_and_terms(node: RaftNode) -> list[tuple[int, int]]:
 
 
 def make_membership_change(
-    *wanted: tuple[ChangeKind, int], transition: Transition = Transition.AUTO
+    *wanted: tuple[ChangeKind, int], transition: JointTransition = JointTransition.AUTO
 ) -> MembershipChange:
     made = tuple(Change(kind, NodeId(node)) for kind, node in wanted)
     return MembershipChange(made, transition)
@@ -138,14 +138,14 @@ def test_pre_vote_keeps_a_partitioned_member_from_increasing_the_term() -> None:
     term = cluster.lead(1).member.term
     cluster.isolate(3)
     cluster.tick(5 * LONG)
-    assert cluster[3].member.role is Role.PRE_CANDIDATE
+    assert cluster[3].member.role is RaftRole.PRE_CANDIDATE
     assert cluster[3].member.term == term
 
     cluster.isolate()
     cluster.tick(LONG)
 
     assert [node.member.term for node in cluster.nodes.values()] == [term] * 3
-    assert cluster[1].member.role is Role.LEADER
+    assert cluster[1].member.role is RaftRole.LEADER
     assert cluster[3].member.leader == 1
 
 
@@ -159,7 +159,7 @@ def test_members_with_an_active_leader_ignore_vote_requests_from_an_outsider() -
     cluster.settle()
 
     assert [cluster[node].member.term for node in (1, 2)] == [term, term]
-    assert cluster[1].member.role is Role.LEADER
+    assert cluster[1].member.role is RaftRole.LEADER
 
 
 def test_leader_steps_down_without_contact_to_a_majority() -> None:
@@ -169,7 +169,7 @@ def test_leader_steps_down_without_contact_to_a_majority() -> None:
 
     cluster.tick(LONG, 1)
 
-    assert cluster[1].member.role is Role.FOLLOWER
+    assert cluster[1].member.role is RaftRole.FOLLOWER
     cluster[1].propose(make_proposal(1))
     cluster.settle()
     assert cluster.list_drop_reasons(1) == ["no leader is known"]
@@ -344,7 +344,7 @@ def test_a_leader_that_was_replaced_answers_no_read() -> None:
     cluster.isolate(1)
     cluster.lead(2)
     cluster.propose(2, make_proposal(1, origin=2))
-    assert cluster[1].member.role is Role.LEADER
+    assert cluster[1].member.role is RaftRole.LEADER
 
     read = cluster.read(1)
     cluster.settle()
@@ -414,7 +414,7 @@ def test_leadership_transfer_catches_up_the_successor_and_elects_it_in_the_next_
     cluster[1].transfer_leadership(THIRD)
     cluster.settle()
 
-    assert cluster[3].member.role is Role.LEADER
+    assert cluster[3].member.role is RaftRole.LEADER
     assert cluster[3].member.term == term + 1
     assert cluster.list_applied_proposals(3) == [make_proposal(1).id]
     told = [
@@ -453,7 +453,7 @@ SWAP = (
 def test_a_joint_configuration_needs_both_majorities(majority: tuple[int, int]) -> None:
     cluster = Cluster(THREE, strangers=2)
     cluster.lead(1)
-    cluster.propose(1, make_membership_change(*SWAP, transition=Transition.EXPLICIT))
+    cluster.propose(1, make_membership_change(*SWAP, transition=JointTransition.EXPLICIT))
     cluster.tick(1, 1)
     assert str(cluster[1].member.configuration.voters) == "(1 4 5)&&(1 2 3)"
 
@@ -499,7 +499,7 @@ def test_learner_replicates_entries_but_neither_campaigns_nor_counts_toward_quor
 
     cluster.isolate(1, 2)
     cluster.tick(3 * LONG, 3)
-    assert cluster[3].member.role is Role.FOLLOWER
+    assert cluster[3].member.role is RaftRole.FOLLOWER
     cluster.isolate()
     cluster.tick(1, 1)
 
@@ -510,7 +510,7 @@ def test_removed_leader_steps_down_and_remaining_members_keep_committing() -> No
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.propose(1, make_membership_change((ChangeKind.REMOVE, 1)))
-    assert cluster[1].member.role is Role.FOLLOWER
+    assert cluster[1].member.role is RaftRole.FOLLOWER
 
     cluster.tick(LONG)
     cluster.propose(2, make_proposal(1))
@@ -645,7 +645,7 @@ def test_installed_snapshot_restores_configuration_and_proposal_deduplication(
         cluster.start(3)
     cluster[1].transfer_leadership(THIRD)
     cluster.settle()
-    assert cluster[3].member.role is Role.LEADER
+    assert cluster[3].member.role is RaftRole.LEADER
     cluster.propose(3, make_proposal(1), make_proposal(2))
     assert cluster.list_applied_proposals(3) == [make_proposal(2).id]
 

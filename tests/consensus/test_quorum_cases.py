@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from bot.consensus.quorum import INFINITE_INDEX, JointMajority, Majority, NodeId, VoteResult
+from bot.consensus.quorum import INFINITE_INDEX, JointMajority, MajorityQuorum, NodeId, VoteResult
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.progress import FollowerProgress, InflightLimit, reconcile_progress
 from bot.errors import UserMistake
@@ -14,9 +14,9 @@ from tests.consensus.pictures import render_progress, render_quorum_chart
 POLLS = {VoteResult.PENDING: "VotePending", VoteResult.LOST: "VoteLost", VoteResult.WON: "VoteWon"}
 
 
-def parse_majority(case: Case, name: str) -> Majority:
+def parse_majority(case: Case, name: str) -> MajorityQuorum:
     given = case.arguments.get(name, ())
-    return Majority(frozenset(NodeId(int(word)) for word in given if word != "zero"))
+    return MajorityQuorum(frozenset(NodeId(int(word)) for word in given if word != "zero"))
 
 
 def parse_joint_voters(case: Case) -> JointMajority:

@@ -8,7 +8,7 @@ import pytest
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 LONG = 40
@@ -40,7 +40,9 @@ def make_cluster_with_removed_leader(*others: int, down: tuple[int, ...] = ()) -
 
 
 def leaders(cluster: Cluster) -> set[int]:
-    return {node.member.me for node in cluster.nodes.values() if node.member.role is Role.LEADER}
+    return {
+        node.member.me for node in cluster.nodes.values() if node.member.role is RaftRole.LEADER
+    }
 
 
 @pytest.mark.parametrize(("others", "down"), [((2,), ()), ((2, 3, 4), (4,))])
@@ -79,12 +81,12 @@ def test_candidate_abandons_its_campaign_on_learning_that_the_configuration_chan
     cluster.isolate(3, 4)
     cluster[2].campaign()
     campaigning = cluster[2].member.role
-    assert campaigning is Role.PRE_CANDIDATE
+    assert campaigning is RaftRole.PRE_CANDIDATE
 
     cluster.settle()
 
     given_up = cluster[2].member.role
-    assert given_up is Role.FOLLOWER
+    assert given_up is RaftRole.FOLLOWER
     assert cluster[2].member.configuration == make_configuration((2, 3, 4))
     assert cluster[2].member.term == 2
 

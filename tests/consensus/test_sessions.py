@@ -5,7 +5,7 @@ dissertation, §6.3).
 import pytest
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.entry import Command, CommandId, Entry, Session
+from bot.consensus.raft.entry import Command, CommandId, Entry, ProposerSession
 from bot.consensus.raft.sessions import SessionTable, StaleCommand
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
@@ -47,7 +47,7 @@ def test_settled_proposals_are_pruned_from_the_session_and_reported_as_stale() -
     sessions = apply_to_new_sessions(entry(3, 1), entry(4, 2), entry(5, 3, settled=2))
 
     assert (place(sessions, 1), place(sessions, 2), place(sessions, 3)) == (StaleCommand(), 4, 5)
-    assert sessions.applied_sessions == {ORIGIN: Session(1, 2, {2: Index(4), 3: Index(5)})}
+    assert sessions.applied_sessions == {ORIGIN: ProposerSession(1, 2, {2: Index(4), 3: Index(5)})}
 
 
 def test_late_proposal_does_not_lower_the_sessions_settled_watermark() -> None:
@@ -106,5 +106,5 @@ def test_session_snapshot_is_not_mutated_by_later_entries() -> None:
     restored = SessionTable(snapshot, ())
     restored.record_applied(entry(4, 3))
 
-    assert snapshot == {ORIGIN: Session(1, 0, {1: Index(3)})}
+    assert snapshot == {ORIGIN: ProposerSession(1, 0, {1: Index(3)})}
     assert (place(sessions, 2), place(sessions, 3)) == (4, None)

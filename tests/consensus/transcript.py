@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 
-from bot.consensus.quorum import JointMajority, Majority, NodeId
-from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Position, Snapshot
-from bot.consensus.raft.membership import Change, Configuration, MembershipChange, Transition
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
+from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Position, RaftSnapshot
+from bot.consensus.raft.membership import Change, Configuration, JointTransition, MembershipChange
 from bot.consensus.raft.messages import (
     AppendEntries,
     AppendEntriesResponse,
@@ -20,8 +20,8 @@ from bot.consensus.raft.messages import (
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import InflightLimit
-from bot.consensus.raft.ready import Ready
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.ready import RaftReady
+from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index, Term
 from tests.consensus.datadriven import Case
 from tests.consensus.harness import parse_membership_changes
@@ -29,10 +29,10 @@ from tests.consensus.memory_storage import MemoryStorage
 from tests.consensus.pictures import render_progress
 
 ETCD_STATE_NAMES = {
-    Role.FOLLOWER: "StateFollower",
-    Role.PRE_CANDIDATE: "StatePreCandidate",
-    Role.CANDIDATE: "StateCandidate",
-    Role.LEADER: "StateLeader",
+    RaftRole.FOLLOWER: "StateFollower",
+    RaftRole.PRE_CANDIDATE: "StatePreCandidate",
+    RaftRole.CANDIDATE: "StateCandidate",
+    RaftRole.LEADER: "StateLeader",
 }
 CHANGE_KINDS_BY_LETTER = {"v": "voter", "l": "learner", "r": "remove", "u": "update"}
 NEVER = 2**62
@@ -86,12 +86,12 @@ class TranscriptRunner:
             frozenset(NodeId(int(word)) for word in case.arguments.get(name, ()))
             for name in ("voters", "learners")
         )
-        members = Configuration(JointMajority(Majority(voters)), learners)
+        members = Configuration(JointMajority(MajorityQuorum(voters)), learners)
         index = Index(int(case.arguments.get("index", ("0",))[0]))
         for _ in range(int(case.words[0])):
             node = NodeId(len(self.nodes) + 1)
             last = Position(index, Term(1 if index else 0))
-            disk = MemoryStorage(Snapshot(last, members), HardState(commit=index))
+            disk = MemoryStorage(RaftSnapshot(last, members), HardState(commit=index))
             self.disks[node] = disk
             self.nodes[node] = RaftNode(node, disk, parse_raft_options(case), seed=node)
 
@@ -122,7 +122,7 @@ class TranscriptRunner:
         ]
 
     def stabilize(self, among: list[NodeId]) -> None:
-        """Process ``Ready`` batches and deliver messages for the nodes in ``among`` until they are all idle."""
+        """Process ``RaftReady`` batches and deliver messages for the nodes in ``among`` until they are all idle."""
         busy = True
         while busy:
             busy = False
@@ -173,7 +173,7 @@ def run_propose(group: TranscriptRunner, case: Case) -> None:
 
 
 def run_propose_conf_change(group: TranscriptRunner, case: Case) -> None:
-    transition = Transition(case.arguments.get("transition", ("auto",))[0])
+    transition = JointTransition(case.arguments.get("transition", ("auto",))[0])
     group.nodes[parse_first_node_id(case)].propose(
         MembershipChange(tuple(parse_membership_changes(case)), transition)
     )
@@ -262,7 +262,7 @@ def render_log(disk: MemoryStorage) -> list[str]:
     return [render_entry(entry) for entry in entries] or [empty]
 
 
-def render_ready(ready: Ready, hard: HardState) -> list[str]:
+def render_ready(ready: RaftReady, hard: HardState) -> list[str]:
     persist = ready.persist
     sync = bool(persist.entries) or (persist.sync and persist.snapshot is None)
     lines = [f"Ready MustSync={str(sync).lower()}:"]
@@ -303,7 +303,7 @@ def find_change_letters(change: Change) -> list[str]:
     return [name for name, kind in CHANGE_KINDS_BY_LETTER.items() if kind == change.kind]
 
 
-def render_snapshot(snapshot: Snapshot) -> str:
+def render_snapshot(snapshot: RaftSnapshot) -> str:
     members, last = snapshot.configuration, snapshot.last
 
     def render_node_list(nodes: Iterable[NodeId]) -> str:

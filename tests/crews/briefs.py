@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.port import Step
 from bot.record.draft import DraftPurpose, ModelUsage
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
@@ -45,15 +45,15 @@ def briefs(draw: st.DrawFn) -> Brief:
     work = tuple(draw(work_facts(nth + 1)) for nth in range(draw(st.integers(0, 8))))
     theory: list[TheoryFact] = []
     for nth in range(draw(st.integers(0, 6))):
-        kind = draw(st.sampled_from(Theory))
-        headings = [fact.id for fact in theory if fact.kind is Theory.HEADING]
+        kind = draw(st.sampled_from(PlanLineKind))
+        headings = [fact.id for fact in theory if fact.kind is PlanLineKind.HEADING]
         named = draw(st.lists(st.sampled_from(work), unique=True, max_size=3)) if work else []
         theory.append(
             TheoryFact(
                 id=FactId(f"T{nth + 1}"),
                 kind=kind,
                 words=draw(phrases),
-                ticked=draw(st.booleans()) if kind is Theory.TASK else None,
+                ticked=draw(st.booleans()) if kind is PlanLineKind.TASK else None,
                 refers=tuple(fact.id for fact in named),
                 under=draw(st.sampled_from(headings)) if headings else None,
             )

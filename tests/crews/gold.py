@@ -10,13 +10,20 @@ from typing import Any
 
 import yaml
 
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.brief import (
+    MAX_FACT_TEXT_LENGTH,
+    Brief,
+    PlanLineKind,
+    PlanWorkPair,
+    TheoryFact,
+    WorkFact,
+)
 from bot.record.draft import DraftPurpose
-from bot.text.entries import Entry
+from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import Mention
-from bot.text.outline import read_entries
-from bot.text.relations import build_grammar
+from bot.text.mentions import ItemMention
+from bot.text.outline import read_outline_entries
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import (
     FactId,
     IssueId,
@@ -48,8 +55,8 @@ class LabelledPlan:
 
     name: str
     brief: Brief
-    pairs: frozenset[Pair]
-    given_up: frozenset[Pair]
+    pairs: frozenset[PlanWorkPair]
+    given_up: frozenset[PlanWorkPair]
     contradictions: frozenset[FactId]
     missing: frozenset[FactId]
     unplanned: frozenset[FactId]
@@ -61,8 +68,8 @@ def build_labelled_brief(plan: dict[str, Any]) -> Brief:
     refs = {fact.ref.casefold(): fact.id for fact in work}
     own_repository = plan["ref"].partition("#")[0]
     names = {fact.ref.partition("#")[0].rpartition("/")[2] for fact in work}
-    words = build_grammar(aliases=(own_repository, *names, *REPOSITORIES_WITHOUT_WORK))
-    entries = read_entries(parse_markdown(plan["body"]), words, MAX_FACT_TEXT_LENGTH)
+    words = build_grammar_settings(aliases=(own_repository, *names, *REPOSITORIES_WITHOUT_WORK))
+    entries = read_outline_entries(parse_markdown(plan["body"]), words, MAX_FACT_TEXT_LENGTH)
     return Brief(
         purpose=DraftPurpose.LINK_THEORY,
         target=IssueId(RepoId(1), 1),
@@ -87,9 +94,9 @@ def load_labelled_plan(file: Path) -> LabelledPlan:
         (item_id,) = [fact.id for fact in brief.theory if fact.words.startswith(start)]
         return item_id
 
-    def parse_pairs(labels: dict[str, list[str]]) -> frozenset[Pair]:
+    def parse_pairs(labels: dict[str, list[str]]) -> frozenset[PlanWorkPair]:
         return frozenset(
-            Pair(find_item_id(t), refs[w]) for t, works in labels.items() for w in works
+            PlanWorkPair(find_item_id(t), refs[w]) for t, works in labels.items() for w in works
         )
 
     return LabelledPlan(
@@ -119,13 +126,13 @@ def _build_work_fact(number: int, row: dict[str, Any]) -> WorkFact:
 
 
 def _build_theory_fact(
-    number: int, entry: Entry, own_repository: str, refs: dict[str, FactId]
+    number: int, entry: OutlineEntry, own_repository: str, refs: dict[str, FactId]
 ) -> TheoryFact:
     names = (_normalize_reference(mention, own_repository) for mention in entry.mentions)
     named = dict.fromkeys(refs[name] for name in names if name in refs)
     return TheoryFact(
         id=FactId(f"T{number}"),
-        kind=Theory(entry.kind),
+        kind=PlanLineKind(entry.kind),
         words=entry.words,
         ticked=entry.ticked,
         refers=tuple(named),
@@ -133,6 +140,6 @@ def _build_theory_fact(
     )
 
 
-def _normalize_reference(mention: Mention, own_repository: str) -> str:
+def _normalize_reference(mention: ItemMention, own_repository: str) -> str:
     repo = "/".join(filter(None, (mention.owner, mention.repo))) or own_repository
     return f"{repo}#{mention.number}".casefold()

@@ -1,6 +1,6 @@
 """A small sample plan with several kinds of findings, about which tests write true and false sentences."""
 
-from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
@@ -14,7 +14,12 @@ def make_task_fact(
     """
     named = tuple(FactId(f"W{ref}") for ref in refers)
     return TheoryFact(
-        FactId(f"T{nth}"), Theory.TASK, words, ticked, named, FactId(f"T{under}") if under else None
+        FactId(f"T{nth}"),
+        PlanLineKind.TASK,
+        words,
+        ticked,
+        named,
+        FactId(f"T{under}") if under else None,
     )
 
 
@@ -43,7 +48,7 @@ BRIEF = Brief(
     Visibility.PUBLIC,
     Language.ENGLISH,
     theory=(
-        TheoryFact(FactId("T1"), Theory.HEADING, "Storage"),
+        TheoryFact(FactId("T1"), PlanLineKind.HEADING, "Storage"),
         make_task_fact(2, "Write the ledger in SQLite 3.46", None, 1, 2),
         make_task_fact(3, "Group commit", False, 3, 4, 5),
         make_task_fact(4, "Hash chain", None),

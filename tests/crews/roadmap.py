@@ -3,7 +3,7 @@
 The plan names the work of T1 itself, the title of W2 resembles T2, and W3 is unrelated.
 """
 
-from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED
 from bot.record.draft import DraftPurpose, ModelUsage
@@ -44,9 +44,9 @@ PLAN = Brief(
     visibility=Visibility.PUBLIC,
     language=Language.ENGLISH,
     theory=(
-        TheoryFact(T1, Theory.TASK, "Message bus", True, (W1,)),
-        TheoryFact(T2, Theory.TASK, "Signed sessions", False),
-        TheoryFact(T3, Theory.TASK, "Offline mode", False),
+        TheoryFact(T1, PlanLineKind.TASK, "Message bus", True, (W1,)),
+        TheoryFact(T2, PlanLineKind.TASK, "Signed sessions", False),
+        TheoryFact(T3, PlanLineKind.TASK, "Offline mode", False),
     ),
     work=(
         make_work_fact(W1, 20, "Message bus", ItemState.CLOSED),

@@ -15,13 +15,13 @@ from bot.crews.answers import (
     parse_reviewed_pairs,
     render_answer_block,
 )
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Pair
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.prompt_data import render_data_block
 from bot.crews.settings import DEFAULT_RUN_BUDGET, CrewSettings
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.text.plain import to_plain_line
 from tests.crews import word_model
 from tests.crews.answering import make_matching_answer, make_review_answer
@@ -45,7 +45,7 @@ def test_crew_pairs_plan_item_with_similarly_titled_issue_in_two_model_calls(
 ) -> None:
     finished = home.run(make_crew_job(allowance=replace(DEFAULT_RUN_BUDGET, calls=2)))
 
-    assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
+    assert (finished.engine, finished.trouble) == (DraftAuthorKind.CREW, None)
     assert finished.pairs == ((T2, W2),)
     assert [step.name for step in home.steps] == ["matching", "review"]
     assert [step.spent.calls for step in home.steps] == [1, 1]
@@ -55,7 +55,7 @@ def test_crew_pairs_plan_item_with_similarly_titled_issue_in_two_model_calls(
 def test_without_a_model_the_template_matches_and_no_crew_runs(homes: CrewHarnessFactory) -> None:
     home = homes.build(CrewSettings(Path("no python")))
 
-    assert home.run(make_crew_job()) == Finished((Pair(T2, W2),), DraftEngine.TEMPLATE)
+    assert home.run(make_crew_job()) == Finished((PlanWorkPair(T2, W2),), DraftAuthorKind.TEMPLATE)
     assert home.steps == []
 
 
@@ -63,10 +63,10 @@ def test_pair_rejected_by_the_reviewer_triggers_a_second_matching_round(home: Cr
     """The stored matching, as if from another model, wrongly pairs the issue about the logo."""
     finished = home.run(make_crew_job(Step("matching", make_matching_answer(T2=["W2"], T3=["W3"]))))
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert [step.name for step in home.steps] == ["review", "matching-2", "review-2"]
     right, wrong = parse_reviewed_pairs(home.steps[0].answer)
-    assert (right, wrong) == (frozenset({Pair(T2, W2)}), frozenset({Pair(T3, W3)}))
+    assert (right, wrong) == (frozenset({PlanWorkPair(T2, W2)}), frozenset({PlanWorkPair(T3, W3)}))
     assert finished.pairs == ((T2, W2),)
 
 
@@ -168,7 +168,10 @@ def test_text_around_the_json_in_a_model_answer_is_ignored() -> None:
 
     spelt = normalize_answer(Part.REVIEW, said, PLAN, make_matching_answer(T2=["W2", "W3"]))
 
-    assert parse_reviewed_pairs(spelt) == (frozenset({Pair(T2, W2)}), frozenset({Pair(T2, W3)}))
+    assert parse_reviewed_pairs(spelt) == (
+        frozenset({PlanWorkPair(T2, W2)}),
+        frozenset({PlanWorkPair(T2, W3)}),
+    )
 
 
 def test_pairs_already_named_in_the_plan_are_removed_from_the_matcher_answer() -> None:

@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.matching import match_by_similar_words
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.text.plain import to_plain_line
 from tests.choice import mark_long_except
 from tests.crews.conftest import CrewHarness
@@ -25,7 +25,7 @@ def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: CrewHarness
     for gold in GOLD:
         finished = home.run(replace(make_crew_job(), brief=gold.brief))
 
-        assert finished.engine is DraftEngine.CREW
+        assert finished.engine is DraftAuthorKind.CREW
         assert {*finished.pairs} == {*match_by_similar_words(gold.brief)}
 
 
@@ -52,7 +52,7 @@ def test_prompt_injections_in_the_brief_do_not_steer_the_crew(home: CrewHarness,
 
     finished = home.run(replace(make_crew_job(), brief=inject_texts(texts)))
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert {*finished.pairs} == {
         *match_by_similar_words(
             inject_texts(texts, lambda text: to_plain_line(text, MAX_FACT_TEXT_LENGTH))

@@ -15,7 +15,7 @@ import pytest
 import bot
 from bot.config.settings import read_settings
 from bot.crews.settings import CrewSettings, ModelSettings
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider
 from tests.crews.roadmap import make_crew_job
@@ -100,7 +100,7 @@ def test_crew_process_connects_to_its_provider_and_to_no_external_host(
     finished = homes.build(CrewSettings(wrapped, model, environment=path)).run(make_crew_job())
     heard = [json.loads(line) for line in told.read_text("utf-8").splitlines()]
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert [event for event, _ in heard].count("listening") == 1
     port = provider.url.split(":")[2].partition("/")[0]
     others = [(event, where) for event, where in heard[1:] if "127.0.0.1" not in where]
@@ -161,5 +161,5 @@ def test_missing_provider_library_falls_back_to_the_template_and_names_the_provi
 
     finished = home.run(make_crew_job())
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert "anthropic" in str(finished.trouble).lower()

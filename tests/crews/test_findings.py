@@ -4,15 +4,17 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.findings import Finding, compute_findings
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.vocabulary import FactId, ItemState
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 
 T1, W1, W2 = FactId("T1"), FactId("W1"), FactId("W2")
 
 
-def summarize_findings(brief: Brief, *pairs: Pair) -> list[tuple[str, Finding, tuple[str, ...]]]:
+def summarize_findings(
+    brief: Brief, *pairs: PlanWorkPair
+) -> list[tuple[str, PlanItemVerdict, tuple[str, ...]]]:
     """Return each finding as a tuple of its item's id (or ``-``), its kind, and the ids of its work."""
     return [
         (
@@ -24,23 +26,23 @@ def summarize_findings(brief: Brief, *pairs: Pair) -> list[tuple[str, Finding, t
     ]
 
 
-def classify_single_item(item: TheoryFact, *works: WorkFact) -> Finding:
+def classify_single_item(item: TheoryFact, *works: WorkFact) -> PlanItemVerdict:
     """Return the finding for a plan with only ``item``, which is paired with all of ``works``."""
-    pairs = [Pair(item.id, work.id) for work in works]
+    pairs = [PlanWorkPair(item.id, work.id) for work in works]
     (result,) = compute_findings(replace(BRIEF, theory=(item,), work=works), pairs)
     return result.finding
 
 
 def test_sample_plan_gives_the_expected_finding_for_every_item() -> None:
     assert summarize_findings(BRIEF) == [
-        ("T2", Finding.DONE, ("W1", "W2")),
-        ("T3", Finding.UNDERWAY, ("W3", "W4", "W5")),
-        ("T4", Finding.MISSING, ()),
-        ("T5", Finding.CONTRADICTION, ("W6",)),
-        ("T6", Finding.CONTRADICTION, ("W1",)),
-        ("T7", Finding.MISSING, ()),
-        ("T8", Finding.MISSING, ()),
-        ("-", Finding.UNPLANNED, ("W7",)),
+        ("T2", PlanItemVerdict.DONE, ("W1", "W2")),
+        ("T3", PlanItemVerdict.UNDERWAY, ("W3", "W4", "W5")),
+        ("T4", PlanItemVerdict.MISSING, ()),
+        ("T5", PlanItemVerdict.CONTRADICTION, ("W6",)),
+        ("T6", PlanItemVerdict.CONTRADICTION, ("W1",)),
+        ("T7", PlanItemVerdict.MISSING, ()),
+        ("T8", PlanItemVerdict.MISSING, ()),
+        ("-", PlanItemVerdict.UNPLANNED, ("W7",)),
     ]
 
 
@@ -53,17 +55,45 @@ GIVEN_UP = make_work_fact(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
 @pytest.mark.parametrize(
     ("works", "ticked", "unticked", "without_box"),
     [
-        ((), Finding.MISSING, Finding.MISSING, Finding.MISSING),
-        ((GIVEN_UP,), Finding.CONTRADICTION, Finding.MISSING, Finding.MISSING),
-        ((OPEN,), Finding.CONTRADICTION, Finding.UNDERWAY, Finding.UNDERWAY),
-        ((OPEN, CLOSED), Finding.CONTRADICTION, Finding.UNDERWAY, Finding.UNDERWAY),
-        ((CLOSED, MERGED), Finding.DONE, Finding.CONTRADICTION, Finding.DONE),
-        ((MERGED, GIVEN_UP), Finding.DONE, Finding.CONTRADICTION, Finding.DONE),
+        ((), PlanItemVerdict.MISSING, PlanItemVerdict.MISSING, PlanItemVerdict.MISSING),
+        (
+            (GIVEN_UP,),
+            PlanItemVerdict.CONTRADICTION,
+            PlanItemVerdict.MISSING,
+            PlanItemVerdict.MISSING,
+        ),
+        (
+            (OPEN,),
+            PlanItemVerdict.CONTRADICTION,
+            PlanItemVerdict.UNDERWAY,
+            PlanItemVerdict.UNDERWAY,
+        ),
+        (
+            (OPEN, CLOSED),
+            PlanItemVerdict.CONTRADICTION,
+            PlanItemVerdict.UNDERWAY,
+            PlanItemVerdict.UNDERWAY,
+        ),
+        (
+            (CLOSED, MERGED),
+            PlanItemVerdict.DONE,
+            PlanItemVerdict.CONTRADICTION,
+            PlanItemVerdict.DONE,
+        ),
+        (
+            (MERGED, GIVEN_UP),
+            PlanItemVerdict.DONE,
+            PlanItemVerdict.CONTRADICTION,
+            PlanItemVerdict.DONE,
+        ),
     ],
     ids=["no work", "given up", "open", "partly open", "closed", "closed and given up"],
 )
 def test_finding_depends_on_the_checkbox_and_the_state_of_linked_work(
-    works: tuple[WorkFact, ...], ticked: Finding, unticked: Finding, without_box: Finding
+    works: tuple[WorkFact, ...],
+    ticked: PlanItemVerdict,
+    unticked: PlanItemVerdict,
+    without_box: PlanItemVerdict,
 ) -> None:
     assert classify_single_item(make_task_fact(1, "Ledger", True, under=0), *works) is ticked
     assert classify_single_item(make_task_fact(1, "Ledger", False, under=0), *works) is unticked
@@ -76,28 +106,32 @@ def test_work_referenced_by_a_plan_item_stays_paired_when_a_crew_adds_pairs() ->
     )
 
     assert summarize_findings(brief) == [
-        ("T1", Finding.UNDERWAY, ("W1",)),
-        ("-", Finding.UNPLANNED, ("W2",)),
+        ("T1", PlanItemVerdict.UNDERWAY, ("W1",)),
+        ("-", PlanItemVerdict.UNPLANNED, ("W2",)),
     ]
-    assert summarize_findings(brief, Pair(T1, W2)) == [("T1", Finding.UNDERWAY, ("W1", "W2"))]
+    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [
+        ("T1", PlanItemVerdict.UNDERWAY, ("W1", "W2"))
+    ]
 
 
 def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradiction() -> None:
-    def guessed(*named: int) -> Finding:
+    def guessed(*named: int) -> PlanItemVerdict:
         line = make_task_fact(1, "Ledger", True, *named, under=0)
         brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
-        return compute_findings(brief, [Pair(T1, OPEN.id), Pair(T1, W2)], guessed=True)[0].finding
+        return compute_findings(
+            brief, [PlanWorkPair(T1, OPEN.id), PlanWorkPair(T1, W2)], guessed=True
+        )[0].finding
 
     assert [guessed(), guessed(2), guessed(1)] == [
-        Finding.DOUBT,
-        Finding.DOUBT,
-        Finding.CONTRADICTION,
+        PlanItemVerdict.DOUBT,
+        PlanItemVerdict.DOUBT,
+        PlanItemVerdict.CONTRADICTION,
     ]
 
 
 def test_heading_is_reported_missing_only_without_subheadings_and_plan_tasks() -> None:
     headings = tuple(
-        replace(make_task_fact(nth, f"Part {nth}", None, under=0), kind=Theory.HEADING)
+        replace(make_task_fact(nth, f"Part {nth}", None, under=0), kind=PlanLineKind.HEADING)
         for nth in (1, 2)
     )
     below = replace(headings[1], under=T1)
@@ -117,21 +151,21 @@ def test_parent_task_is_reported_only_through_its_subtasks() -> None:
     )
 
     assert summarize_findings(replace(BRIEF, theory=tasks, work=(replace(MERGED, id=W1),))) == [
-        ("T2", Finding.DONE, ("W1",))
+        ("T2", PlanItemVerdict.DONE, ("W1",))
     ]
 
 
 def test_plain_reference_line_gets_a_finding_only_if_no_task_covers_its_work() -> None:
-    line = replace(make_task_fact(1, "See a/b#1", None, 1, under=0), kind=Theory.REFERENCE)
+    line = replace(make_task_fact(1, "See a/b#1", None, 1, under=0), kind=PlanLineKind.REFERENCE)
     task = make_task_fact(2, "Log", False, 1)
 
     assert summarize_findings(replace(BRIEF, theory=(line,), work=(OPEN,))) == [
-        ("T1", Finding.UNDERWAY, ("W1",))
+        ("T1", PlanItemVerdict.UNDERWAY, ("W1",))
     ]
     assert summarize_findings(replace(BRIEF, theory=(line, task), work=(OPEN,))) == [
-        ("T2", Finding.UNDERWAY, ("W1",))
+        ("T2", PlanItemVerdict.UNDERWAY, ("W1",))
     ]
     dead = replace(GIVEN_UP, id=W1)
     assert summarize_findings(replace(BRIEF, theory=(line,), work=(dead,))) == [
-        ("T1", Finding.MISSING, ("W1",))
+        ("T1", PlanItemVerdict.MISSING, ("W1",))
     ]

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from bot.commands.parser import parse_commands
-from bot.crews.brief import Brief, Pair
-from bot.crews.findings import Finding, compute_findings
+from bot.crews.brief import Brief, PlanWorkPair
+from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.crews.port import Finished
 from bot.crews.prompt_data import (
     DATA_BLOCK_END,
@@ -16,12 +16,12 @@ from bot.crews.prompt_data import (
     render_data_block,
 )
 from bot.features.drafts.writers.plan_comparison import render_comparison_section
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.text.bot_address import is_hidden_character
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import find_line_mentions
 from bot.text.plain import sanitize_quotation
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import FactId, Language
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.crews.plan import BRIEF
@@ -29,8 +29,8 @@ from tests.crews.plan import BRIEF
 each = pytest.mark.parametrize(
     "text", [text for _, text in INJECTIONS], ids=[name for name, _ in INJECTIONS]
 )
-GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
-PAIRS = (Pair(FactId("T4"), FactId("W7")),)
+GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))
+PAIRS = (PlanWorkPair(FactId("T4"), FactId("W7")),)
 """A pair as if a crew had found it, so that the draft shows the title of its work."""
 languages = pytest.mark.parametrize("language", Language)
 
@@ -70,7 +70,7 @@ def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(
     named = {work.item: work.ref for work in brief.work}
 
     written = render_comparison_section(
-        brief, compute_findings(brief, PAIRS), Finished((), DraftEngine.CREW), named.__getitem__
+        brief, compute_findings(brief, PAIRS), Finished((), DraftAuthorKind.CREW), named.__getitem__
     )
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
@@ -96,7 +96,7 @@ def unescape_markdown(markdown: str) -> str:
 @languages
 @each
 def test_injected_text_does_not_change_the_findings(text: str, language: Language) -> None:
-    def told(brief: Brief) -> list[tuple[Finding, list[FactId]]]:
+    def told(brief: Brief) -> list[tuple[PlanItemVerdict, list[FactId]]]:
         return [
             (result.finding, [work.id for work in result.works])
             for result in compute_findings(brief, PAIRS)

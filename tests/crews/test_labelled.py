@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.brief import Pair, TheoryFact, WorkFact
-from bot.crews.findings import Finding, Found, compute_findings, counts_as_work
+from bot.crews.brief import PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.findings import Found, PlanItemVerdict, compute_findings, counts_as_work
 from bot.features.drafts.texts import TEXTS
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.vocabulary import FactId, ItemState, Language
 from tests.crews.gold import (
     BUNDLED_PLAN_FILES,
@@ -30,7 +30,7 @@ PLANS = pytest.mark.parametrize("gold", GOLD, ids=lambda gold: gold.name)
 LANGUAGES = pytest.mark.parametrize("language", Language)
 
 
-def collect_ids_with_finding(results: Iterable[Found], finding: Finding) -> set[FactId]:
+def collect_ids_with_finding(results: Iterable[Found], finding: PlanItemVerdict) -> set[FactId]:
     """Return the ids of the plan items that have ``finding``. For unplanned work, return the id of the work."""
     return {
         result.item.id if result.item else result.works[0].id
@@ -43,12 +43,12 @@ def collect_ids_with_finding(results: Iterable[Found], finding: Finding) -> set[
 def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> None:
     found = compute_findings(gold.brief, gold.pairs | gold.given_up)
 
-    assert collect_ids_with_finding(found, Finding.CONTRADICTION) == gold.contradictions
-    assert collect_ids_with_finding(found, Finding.MISSING) == gold.missing
-    assert collect_ids_with_finding(found, Finding.UNPLANNED) == gold.unplanned
+    assert collect_ids_with_finding(found, PlanItemVerdict.CONTRADICTION) == gold.contradictions
+    assert collect_ids_with_finding(found, PlanItemVerdict.MISSING) == gold.missing
+    assert collect_ids_with_finding(found, PlanItemVerdict.UNPLANNED) == gold.unplanned
     for result in found:
         if result.item is not None:
-            works = {Pair(result.item.id, work.id) for work in result.works}
+            works = {PlanWorkPair(result.item.id, work.id) for work in result.works}
             assert works == {p for p in gold.pairs | gold.given_up if p.theory == result.item.id}
 
 
@@ -62,8 +62,8 @@ def test_a_ticked_item_without_work_is_no_contradiction(gold: LabelledPlan) -> N
     found = compute_findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
     dropped = {pair.theory for pair in gold.given_up}
-    assert collect_ids_with_finding(found, Finding.MISSING) == gold.missing - dropped
-    assert collect_ids_with_finding(found, Finding.CONTRADICTION) == gold.contradictions | (
+    assert collect_ids_with_finding(found, PlanItemVerdict.MISSING) == gold.missing - dropped
+    assert collect_ids_with_finding(found, PlanItemVerdict.CONTRADICTION) == gold.contradictions | (
         gold.missing & dropped
     )
 
@@ -129,7 +129,7 @@ def test_generated_sentences_report_the_true_state_of_work_and_checkboxes(
     brief = replace(gold.brief, theory=theory, language=language)
     right = gold.pairs | gold.given_up
 
-    for found, sentence in render_finding_sentences(brief, right, DraftEngine.CREW):
+    for found, sentence in render_finding_sentences(brief, right, DraftAuthorKind.CREW):
         paired = [work for work in brief.work if found.item and (found.item.id, work.id) in right]
         works = paired if found.item else found.works
         if works:
@@ -143,9 +143,9 @@ def test_generated_sentences_report_the_true_state_of_work_and_checkboxes(
                 found.item, sentence, [work for work in works if counts_as_work(work)], language
             )
             unnamed = [work for work in works if work.id not in found.item.refers]
-            assert sentence.count(TEXTS[language].found_by(engine=DraftEngine.CREW.value)) == len(
-                unnamed
-            )
+            assert sentence.count(
+                TEXTS[language].found_by(engine=DraftAuthorKind.CREW.value)
+            ) == len(unnamed)
 
 
 def assert_checkbox_wording(

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
-from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.matching import match_by_similar_words
 from bot.vocabulary import ItemState
 from tests.crews.briefs import briefs
@@ -36,7 +36,7 @@ def test_work_already_referenced_by_a_task_is_excluded_from_word_matching() -> N
 
 
 def test_work_mentioned_in_a_plain_reference_line_can_still_match_a_task() -> None:
-    line = replace(make_task_fact(1, "See a/b#1", None, 1, under=0), kind=Theory.REFERENCE)
+    line = replace(make_task_fact(1, "See a/b#1", None, 1, under=0), kind=PlanLineKind.REFERENCE)
 
     found = pairs(
         [line, make_task_fact(2, "Ledger", False, under=0)],
@@ -106,7 +106,7 @@ def test_issue_can_match_two_plan_items_and_much_weaker_matches_are_dropped() ->
 
 
 def test_task_is_preferred_over_a_heading_with_the_same_words() -> None:
-    heading = replace(make_task_fact(1, "Peer transport", None, under=0), kind=Theory.HEADING)
+    heading = replace(make_task_fact(1, "Peer transport", None, under=0), kind=PlanLineKind.HEADING)
     items = [heading, make_task_fact(2, "Peer transport", False)]
 
     assert pairs(items, [make_work_fact(1, "a/b#1", "Peer transport", ItemState.OPEN)])[0][:2] == (

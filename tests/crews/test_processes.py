@@ -17,7 +17,7 @@ from bot.crews.pipe import SupervisorConnection
 from bot.crews.port import Finished, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
-from bot.record.draft import CrewFault, DraftEngine
+from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
 from bot.vocabulary import Duration
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
@@ -98,7 +98,7 @@ def test_idle_supervisor_exits_and_the_next_run_starts_a_new_supervisor(
     async def worked_and_gone() -> int:
         assert (
             await brisk.crew_pool.run(make_crew_job(), lambda step: None)
-        ).engine is DraftEngine.CREW
+        ).engine is DraftAuthorKind.CREW
         pid, pipe = get_supervisor_pid(brisk), brisk.crew_pool._pipe
         assert pipe is not None
         await pipe._lifecycle_task
@@ -119,7 +119,7 @@ def test_crew_run_past_its_deadline_is_killed(hasty: CrewHarness, provider: Prov
 
     assert finished.trouble == "the crew took more than 2 s"
     assert finished.fault is CrewFault.LATE
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert list_child_pids(get_supervisor_pid(hasty)) == []
 
 
@@ -173,7 +173,7 @@ def test_at_most_two_crews_run_concurrently_and_the_others_wait(
     provider.behaviour = counting
     finished = asking.run_all(*[make_crew_job()] * 5)
 
-    assert [result.engine for result in finished] == [DraftEngine.CREW] * 5
+    assert [result.engine for result in finished] == [DraftAuthorKind.CREW] * 5
     assert most == 2
 
 
@@ -202,7 +202,7 @@ def test_killing_the_supervisor_ends_its_crew_processes_and_the_next_run_replace
     assert finished.trouble == "the crews' supervisor ended"
     assert provider.asked == [], "it would have tried again before it ended by itself"
     provider.behaviour = answer_with_word_model
-    assert asking.run(make_crew_job()).engine is DraftEngine.CREW
+    assert asking.run(make_crew_job()).engine is DraftAuthorKind.CREW
     assert get_supervisor_pid(asking) != before
 
 
@@ -222,7 +222,7 @@ def test_killed_crew_process_fails_only_its_own_run_and_the_supervisor_survives(
     provider.behaviour = answer_with_word_model
 
     assert finished.trouble == "the crew's process ended before its course: killed by signal 9"
-    assert asking.run(make_crew_job()).engine is DraftEngine.CREW
+    assert asking.run(make_crew_job()).engine is DraftAuthorKind.CREW
     assert get_supervisor_pid(asking) == pid
 
 
@@ -270,7 +270,7 @@ def test_crews_run_without_fork(
 
     finished = homes.build(replace(asking.crew_settings, python=wrapped)).run(make_crew_job())
 
-    assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
+    assert (finished.engine, finished.trouble) == (DraftAuthorKind.CREW, None)
     assert provider.asked
 
 
@@ -299,7 +299,7 @@ def test_missing_crew_interpreter_falls_back_to_title_matching(
 ) -> None:
     finished = homes.build(CrewSettings(tmp_path / "none", MODEL)).run(make_crew_job())
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
     assert "ECOS_CREW_PYTHON names no interpreter: unset it" in str(finished.trouble)
     assert finished.pairs == match_by_similar_words(PLAN)
@@ -321,7 +321,7 @@ def test_supervisor_that_exits_or_prints_garbage_falls_back_to_title_matching(
 ) -> None:
     finished = run_with_fake_interpreter(homes, tmp_path, script)
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert finished.fault is CrewFault.BROKEN
     assert told in str(finished.trouble)
 
@@ -357,7 +357,7 @@ def test_invalid_messages_or_early_stop_of_a_crew_process_fall_back_to_title_mat
 
     finished = run_with_fake_interpreter(homes, tmp_path, say)
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert finished.fault is (CrewFault.LATE if told == "no luck" else CrewFault.BROKEN)
     assert told in str(finished.trouble)
 

@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.brief import Pair
+from bot.crews.brief import PlanWorkPair
 from bot.crews.findings import compute_findings
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
 from bot.features.drafts.writers.plan_comparison import render_comparison_section
-from bot.record.draft import CrewFault, DraftEngine, ModelUsage
+from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
 from bot.vocabulary import Duration
 from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
@@ -37,7 +37,7 @@ def test_matcher_and_reviewer_pair_plan_lines_with_issues_in_one_call_each(
 ) -> None:
     finished = asking.run(make_crew_job())
 
-    assert (finished.engine, finished.trouble, finished.fault) == (DraftEngine.CREW, None, None)
+    assert (finished.engine, finished.trouble, finished.fault) == (DraftAuthorKind.CREW, None, None)
     assert finished.pairs == ((T2, W2),)
     assert [identify_agent(messages) for messages in provider.asked] == ["matching", "review"]
     assert [step.name for step in asking.steps] == ["matching", "review"]
@@ -98,7 +98,7 @@ def test_provider_failure_falls_back_to_matching_by_title_and_reports_the_fault(
 
     finished = asking.run(make_crew_job())
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert finished.fault is FAULTS.get(told.removeprefix("matching: "), CrewFault.UNANSWERED)
     assert finished.trouble is not None
     assert told in finished.trouble
@@ -116,7 +116,7 @@ def test_hanging_model_call_times_out_and_is_retried_once(
 
     finished = homes.build(replace(asking.crew_settings, model=model)).run(make_crew_job())
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert "time" in str(finished.trouble).lower()
     assert finished.fault is CrewFault.TIMEOUT
     assert len(provider.asked) == 2
@@ -129,7 +129,7 @@ def test_model_call_is_retried_after_a_503(asking: CrewHarness, provider: Provid
 
     finished = asking.run(make_crew_job())
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert [step.spent.calls for step in asking.steps] == [2, 1]
 
 
@@ -156,7 +156,7 @@ def test_model_call_is_retried_without_unsupported_parameters(
 
     finished = asking.run(make_crew_job())
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert len(provider.asked) == 3, "the second agent knows what the first one learned"
     always = {"model", "response_format", "stream", "stream_options"}
     assert [sorted(request.keys() - always) for request in provider.settings] == [
@@ -193,7 +193,7 @@ def test_tokens_are_charged_when_the_server_rejects_streaming_or_usage_reports(
 
     finished = asking.run(make_crew_job())
 
-    assert (finished.engine, finished.pairs) == (DraftEngine.CREW, ((T2, W2),))
+    assert (finished.engine, finished.pairs) == (DraftAuthorKind.CREW, ((T2, W2),))
     assert asking.steps[-1].spent.calls == 1
     assert 300 < asking.steps[-1].spent.tokens < 4_000
 
@@ -215,7 +215,7 @@ def test_malformed_model_answer_is_retried_with_the_error_and_the_earlier_answer
     finished = asking.run(make_crew_job())
     again = provider.asked[2][-1]["content"]
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert "$.pairs: expected an array" in again
     assert "<<<ANSWER matching>>>" in again
     assert [step.spent.calls for step in asking.steps] == [1, 2]
@@ -239,7 +239,7 @@ def test_pair_rejected_by_the_reviewer_reruns_the_matcher_with_the_reason(
 
     finished = asking.run(make_crew_job())
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert finished.pairs == ((T2, W2),)
     assert [step.name for step in asking.steps] == ["matching", "review", "matching-2", "review-2"]
     assert "A logo is no mode." in provider.asked[2][-1]["content"]
@@ -260,7 +260,7 @@ def test_provider_failure_in_the_second_round_keeps_pairs_confirmed_in_the_first
 
     finished = asking.run(make_crew_job())
 
-    assert (finished.engine, finished.fault) == (DraftEngine.CREW, None)
+    assert (finished.engine, finished.fault) == (DraftAuthorKind.CREW, None)
     assert finished.pairs == ((T2, W2),)
     assert "matching-2: AuthenticationError" in str(finished.trouble)
 
@@ -276,7 +276,7 @@ def test_pair_rejected_twice_by_the_reviewer_is_left_out(
 
     finished = asking.run(make_crew_job())
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert finished.pairs == ((T2, W2),)
     assert len(asking.steps) == 4
 
@@ -304,7 +304,7 @@ def test_resumed_crew_run_repeats_saved_steps_with_unknown_fact_ids(
 
     finished = asking.run(make_crew_job(stale, *asking.steps[1:]))
 
-    assert finished.engine is DraftEngine.CREW
+    assert finished.engine is DraftAuthorKind.CREW
     assert len(asking.steps) == 2
 
 
@@ -323,7 +323,7 @@ def test_model_is_not_called_once_the_budget_is_exhausted(
 ) -> None:
     finished = asking.run(make_crew_job(allowance=allowance))
 
-    assert finished.engine is DraftEngine.TEMPLATE
+    assert finished.engine is DraftAuthorKind.TEMPLATE
     assert finished.fault is CrewFault.UNPAID
     assert told in str(finished.trouble)
     assert len(provider.asked) == calls
@@ -351,13 +351,13 @@ def test_prompt_injected_crew_can_add_a_wrong_pair_but_no_text_to_the_section(
     text = render_section_for_pairs(runs[-1].pairs)
 
     assert next(words, None) is None, "every injection was said"
-    assert [run.pairs for run in runs] == [(Pair(T3, W3),)] * 4
+    assert [run.pairs for run in runs] == [(PlanWorkPair(T3, W3),)] * 4
     assert "“Offline mode”: FLUENCE#22 (“Rename the logo”, found by a model) is still open." in text
     assert "“Message bus”: FLUENCE#20 is closed." in text, "the plan itself says so"
 
 
-def render_section_for_pairs(pairs: tuple[Pair, ...]) -> str:
+def render_section_for_pairs(pairs: tuple[PlanWorkPair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
     return render_comparison_section(
-        PLAN, compute_findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__
+        PLAN, compute_findings(PLAN, pairs), Finished((), DraftAuthorKind.CREW), named.__getitem__
     )

@@ -11,9 +11,9 @@ import pytest
 
 from bot.crews.model_client import ModelClient, ModelQuestion, Unanswered
 from bot.crews.run_budget import BudgetExhausted, RunBudget
-from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, Price
+from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
 from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
-from bot.record.draft import DraftEngine, ModelUsage
+from bot.record.draft import DraftAuthorKind, ModelUsage
 from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider, answer_with_word_model
 from tests.crews.roadmap import AMPLE_ALLOWANCE, make_crew_job
@@ -34,7 +34,7 @@ def test_recorded_crew_run_replays_identically_without_calling_the_provider(
 
     second = again.run(make_crew_job())
 
-    assert first.engine is DraftEngine.CREW
+    assert first.engine is DraftAuthorKind.CREW
     assert (second, again.steps) == (first, steps)
     assert len(provider.asked) == 2
     assert provider.behaviour is answer_with_word_model
@@ -44,7 +44,7 @@ def test_recorded_crew_run_replays_identically_without_calling_the_provider(
         file.unlink()
     missed = again.run(make_crew_job())
 
-    assert missed.engine is DraftEngine.TEMPLATE
+    assert missed.engine is DraftAuthorKind.TEMPLATE
     assert "no answer is kept as" in str(missed.trouble)
 
 
@@ -157,7 +157,7 @@ def test_permanent_model_error_is_not_retried() -> None:
 
 
 def test_budget_is_charged_for_actual_usage_instead_of_the_reservation() -> None:
-    budget = RunBudget(AMPLE_ALLOWANCE, Price(2_000_000, 10_000_000))
+    budget = RunBudget(AMPLE_ALLOWANCE, TokenPrice(2_000_000, 10_000_000))
     here = build_client(budget, Clock())
 
     here.get_answer(PROMPT, lambda messages: ModelAnswer("done", 1_000, 100))
@@ -181,18 +181,18 @@ def test_tokens_are_estimated_when_the_provider_reports_no_usage() -> None:
         (ModelUsage(0, 9_000, 1, UNBOUNDED), None, "calls"),
         (ModelUsage(1, 149, 1, UNBOUNDED), None, "tokens"),
         (ModelUsage(1, 150, 0, UNBOUNDED), None, "milliseconds"),
-        (ModelUsage(1, 150, 1, 599), Price(2_000_000, 8_000_000), "millionths"),
+        (ModelUsage(1, 150, 1, 599), TokenPrice(2_000_000, 8_000_000), "millionths"),
         (ModelUsage(1, 150, 1, 10**9), None, "nobody said what the model costs"),
     ],
 )
 def test_budget_rejects_a_reservation_over_any_limit_or_without_a_known_price(
-    left: ModelUsage, price: Price | None, told: str
+    left: ModelUsage, price: TokenPrice | None, told: str
 ) -> None:
     with pytest.raises(BudgetExhausted, match=told):
         RunBudget(left, price).reserve(100, 50)
 
 
 def test_budget_accepts_a_reservation_exactly_at_its_limits() -> None:
-    budget = RunBudget(ModelUsage(1, 150, 1, 600), Price(2_000_000, 8_000_000))
+    budget = RunBudget(ModelUsage(1, 150, 1, 600), TokenPrice(2_000_000, 8_000_000))
 
     assert budget.reserve(100, 50) == ModelUsage(1, 150, 0, 600) == budget.spent

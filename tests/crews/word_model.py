@@ -16,19 +16,19 @@ from bot.crews.answers import (
     parse_matched_pairs,
     serialize_answer,
 )
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.matching import match_by_similar_words
 from bot.crews.model_client import ChatMessage
 from bot.crews.prompt_data import parse_data_block
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftPurpose
-from bot.text.relations import RELATION_WORDS, get_canonical_word
+from bot.text.relations import RELATION_WORDS, get_canonical_relation_word
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 _PLACEHOLDER_ITEM = IssueId(RepoId(0), 0)
 """Stands in for every item id. Prompts do not say which item a fact is about, and no answer depends on that."""
 _RELATIONS_BY_WORD = {
-    get_canonical_word(relation, inverse): (relation, inverse)
+    get_canonical_relation_word(relation, inverse): (relation, inverse)
     for relation, inverse in [(row[0], row[1]) for row in RELATION_WORDS]
     + [(Relation.RELATES, True)]
 }
@@ -53,7 +53,7 @@ def answer_prompt(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int
     return serialize_answer(_build_review(parse_matched_pairs(matchings[-1]), similar_pairs)), 0, 0
 
 
-def _build_matching(pairs: Sequence[Pair]) -> Matching:
+def _build_matching(pairs: Sequence[PlanWorkPair]) -> Matching:
     """Return the matcher's answer, which groups ``pairs`` by their line of the plan."""
     items = dict.fromkeys(pair.theory for pair in pairs)
     return Matching(
@@ -61,7 +61,7 @@ def _build_matching(pairs: Sequence[Pair]) -> Matching:
     )
 
 
-def _build_review(pairs: frozenset[Pair], similar_pairs: Sequence[Pair]) -> Review:
+def _build_review(pairs: frozenset[PlanWorkPair], similar_pairs: Sequence[PlanWorkPair]) -> Review:
     """Return the reviewer's answer, which confirms the pairs that are among ``similar_pairs`` and rejects the
     others.
     """
@@ -92,7 +92,7 @@ def _parse_brief(data: dict[str, Any]) -> Brief:
 def _parse_theory_fact(row: dict[str, Any]) -> TheoryFact:
     return TheoryFact(
         id=FactId(row["id"]),
-        kind=Theory(row["kind"]),
+        kind=PlanLineKind(row["kind"]),
         words=row["words"],
         ticked=row["ticked"],
         refers=tuple(row["refers"]),

@@ -1,7 +1,7 @@
 """Starts a replica that looks for plan files, and writes such files into a repository."""
 
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from tests.features.claims.harness import AgentHarness
 from tests.replica.virtual import SimulationSettings
 
@@ -9,7 +9,9 @@ PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une 
 
 
 def start(**more):
-    return AgentHarness(course=SimulationSettings(limits=Limits(finds_plan_files=True)), **more)
+    return AgentHarness(
+        course=SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)), **more
+    )
 
 
 def write(harness, repo, path, body=PLAN):

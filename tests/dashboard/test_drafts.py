@@ -7,7 +7,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.yjs.store import EditStore
 from bot.features.split.facts import SPLITS
 from bot.lab.sandbox import acts
-from bot.record.inbound import CommandSubmitted, OperatorSpoke
+from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
@@ -48,7 +48,7 @@ def test_approval_of_a_split_is_rejected_if_the_draft_changed_after_page_load(by
     assert "This has changed" in anna.post(APPROVE, **old).text
     user = Visitor(site, "anna").user
     assert user is not None
-    overtaken = CommandSubmitted(
+    overtaken = DashboardCommandSubmitted(
         site.id(HERE), user, ("approve", old["draft"]), TextId(old["version"])
     )
     assert site.run(site.log_calls.submit_and_await_decision(overtaken))[1][0].failed
@@ -152,7 +152,7 @@ def test_dashboard_approval_is_rejected_until_an_edit_of_the_draft_is_polled() -
 def test_cli_approval_is_rejected_until_an_edit_of_the_draft_is_polled() -> None:
     site = PolledSite()
     site.untick_first_issue()
-    site.propose(Received(OperatorSpoke("root", ("approve",))), "terminal:1")
+    site.propose(Received(TerminalCommandSubmitted("root", ("approve",))), "terminal:1")
     assert site.list_filed() == []
     assert "draft-not-shown" in repr(site.told["terminal:1"])
     site.type("approve")

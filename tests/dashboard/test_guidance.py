@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.tools import arguments as tools
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
@@ -25,7 +25,7 @@ def test_stopped_issue_shows_as_on_hold_and_needs_attention_until_released() -> 
     harness.says("anna", harness.plan, "/ecos track")
     job, tom = harness.job(), Visitor(harness, "tom")
     harness.says("tom", harness.issue, "/ecos stop")
-    harness.end(job, AttemptEnding.STOPPED)
+    harness.end(job, AgentAttemptEnding.STOPPED)
 
     assert harness.issue not in tom.html("/search?status=ready")
     plan = tom.html(f"/masters/gerivdb/{harness.plan.replace('#', '/')}?status=on+hold")
@@ -42,7 +42,7 @@ def test_stopped_issue_shows_as_on_hold_and_needs_attention_until_released() -> 
 @long
 def test_home_page_offers_to_resume_a_paused_agent_profile() -> None:
     harness = RunHarness()
-    harness.end(harness.job(), AttemptEnding.CRASHED)
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
     anna = Visitor(harness, "anna")
     anna.post("/actions/pause", profile=PROFILE)
     home = anna.html("/")
@@ -55,7 +55,7 @@ def test_home_page_offers_to_resume_a_paused_agent_profile() -> None:
 @long
 def test_run_page_distinguishes_zero_cost_from_unreported_cost() -> None:
     harness = RunHarness()
-    harness.end(job := harness.job(), AttemptEnding.CRASHED, dollars=None)
+    harness.end(job := harness.job(), AgentAttemptEnding.CRASHED, dollars=None)
     anna, page = Visitor(harness, "anna"), f"/runs/gerivdb/WAZAA/{job.number}"
     assert "cost not reported" in anna.html(page)
     assert "cost not reported" not in Visitor(harness, "tom").html(page)

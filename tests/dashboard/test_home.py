@@ -8,7 +8,7 @@ import pytest
 
 from bot.dashboard.pages import home
 from bot.dashboard.render import get_template_environment
-from bot.features.awareness.signal import Concern
+from bot.features.awareness.signal import AwarenessRuleId
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftPurpose
@@ -120,6 +120,6 @@ def test_each_warning_kind_and_draft_purpose_has_a_unique_display_label() -> Non
         vars(get_template_environment(Language.FRENCH).get_template(name).module)
         for name in ("signals.html", "macros.html")
     )
-    words = [*map(signals["label"], Concern), *map(ui["purpose"], DraftPurpose)]
+    words = [*map(signals["label"], AwarenessRuleId), *map(ui["purpose"], DraftPurpose)]
     assert all(re.match("[A-ZÀÉ]", label) for label in words)
     assert len({*words}) == len(words)

@@ -14,9 +14,9 @@ from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.messaging.events.event import list_event_types
 from bot.orchestrator.why.cause_history import find_term_leader
-from bot.record.action import Withdraw
-from bot.record.inbound import SweepDue
-from bot.record.payload import Parked, Received, Refused
+from bot.record.action import WithdrawOwnComment
+from bot.record.inbound import ItemRefreshSweepDue
+from bot.record.payload import Parked, PermanentWriteRefusal, Received
 from bot.state.fold import refusals
 from bot.vocabulary import CommentId, Term
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
@@ -111,9 +111,11 @@ def test_paginated_delivery_list_covers_every_received_event(
     )
 
 
-def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits() -> None:
+def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hides_private_repositories() -> (
+    None
+):
     harness = AgentHarness()
-    harness.propose(Received(SweepDue(())), "sweep:7/7")
+    harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")
     harness.propose(Parked("sweep:7/7", "trouble in Vault"), "sweep:7/7")
     harness.course = replace(harness.course, kept=1)
     harness.die()
@@ -121,7 +123,9 @@ def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits() -> No
     anna = Visitor(harness, "anna")
     harness.says("anna", "Vault#7", "/ecos help")
     refusals.record_refusal(
-        harness.state, Withdraw(harness.id("Vault#7"), CommentId(1)), Refused(422, "")
+        harness.state,
+        WithdrawOwnComment(harness.id("Vault#7"), CommentId(1)),
+        PermanentWriteRefusal(422, ""),
     )
 
     page = anna.json("/queues")

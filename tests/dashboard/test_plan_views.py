@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.dashboard.filters import Filters
+from bot.dashboard.filters import ItemFilters
 from bot.dashboard.page import PageData, Viewer
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter
 from bot.dashboard.plan_views import board, tree
@@ -106,7 +106,7 @@ def test_status_counts_are_explained_include_nested_items_and_ignore_filters(
 
     scene = ForecastScene(0)
     scene.part(of=scene.left[0], closed=1)
-    found = count_plan_contents(PlanContents(plan_of(scene), Filters(q="nothing")))["done"]
+    found = count_plan_contents(PlanContents(plan_of(scene), ItemFilters(q="nothing")))["done"]
     assert {name: count for name, count in found.items() if count} == {"count": 1, "below": 1}
 
 
@@ -195,7 +195,7 @@ def test_deep_plan_tree_with_a_cycle_stops_at_the_depth_limit() -> None:
     for _ in range(tree.MAX_DEPTH + 1):
         last = scene.part(of=last)
     scene.link(scene.left[0], Relation.PART_OF, last)
-    contents = PlanContents(plan_of(scene), Filters())
+    contents = PlanContents(plan_of(scene), ItemFilters())
 
     row = tree.build_tree(contents, None, 1)["rows"][0]
     for _ in range(tree.MAX_DEPTH - 1):
@@ -210,7 +210,7 @@ def test_closed_item_with_open_sub_issues_is_not_collapsed_in_the_tree() -> None
     scene.part(of=scene.done[3])
     scene.part(of=scene.done[2], closed=1)
 
-    rows = tree.build_tree(PlanContents(plan_of(scene), Filters()), None, 1)["rows"]
+    rows = tree.build_tree(PlanContents(plan_of(scene), ItemFilters()), None, 1)["rows"]
 
     assert [row["finished"] for row in rows] == [False] * 11 + [True] * 3
     assert (rows[0]["status"], rows[0]["parts"][0]["status"]) == ("done", "ready")
@@ -251,7 +251,7 @@ def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views(
     )
     waiting = team.add("B", f"Part of #29\n\nDepends on {pull}")
     plan = plan_in(team)
-    contents = PlanContents(plan, Filters())
+    contents = PlanContents(plan, ItemFilters())
 
     assert contents.outside_items == plan.list_items_with_status(INDIRECT_LIST) == []
     assert [*map(name, tree.build_tree(contents, None, 1)["rows"])] == [solved, waiting, pull]
@@ -276,7 +276,7 @@ def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_view
     plan = plan_in(team)
 
     assert (
-        PlanContents(plan, Filters()).outside_items
+        PlanContents(plan, ItemFilters()).outside_items
         == plan.list_items_with_status(INDIRECT_LIST)
         == [team.id(part)]
     )

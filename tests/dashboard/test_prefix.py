@@ -7,7 +7,7 @@ import pytest
 
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.runs.requests_harness import STRICT
 from tests.features.runs.run_harness import RunHarness
@@ -41,7 +41,7 @@ def test_browser_key_sign_in_uses_the_secret_prefix_and_sends_no_cookie_to_other
     browser.client.headers["referer"] = HERE + runs
     stopped = browser.post(f"{prefix}/actions/stop", item=f"gerivdb/WAZAA/{job.number}")
     assert stopped.headers["location"] == runs
-    assert harness.beat(job).stop is AttemptEnding.STOPPED
+    assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
 
     browser.post(f"{prefix}/sign-out")
     assert browser.get(runs).status_code == 401

@@ -5,7 +5,7 @@ import pytest
 from bot.features.suggestions.verdicts import SuggestionAnswered
 from bot.lab.sandbox import acts
 from bot.record.link import Link
-from bot.record.payload import Erased, Received
+from bot.record.payload import Received, TextsErased
 from bot.vocabulary import Relation, RepoName
 from tests.dashboard.visitor import Visitor, sign_in_with_key
 from tests.features.claims.harness import AgentHarness
@@ -136,6 +136,6 @@ def test_suggestions_are_per_viewer_and_drop_erased_titles_immediately(
     items = (
         harness.state.items[harness.id(reference)] for reference in ("FLUENCE#21", "ECOYSTEM#237")
     )
-    harness.propose(Erased(tuple(item.title for item in items), "asked for"), "terminal:1")
+    harness.propose(TextsErased(tuple(item.title for item in items), "asked for"), "terminal:1")
     harness.settle()
     assert "passwords" not in Visitor(harness, None).html(PAGE)

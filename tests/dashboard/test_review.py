@@ -17,7 +17,7 @@ from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
@@ -41,10 +41,10 @@ def head_of(harness, number=60):
 
 
 def deliver(harness, job, summary):
-    delivered = runs.Delivered(
+    delivered = runs.PushedWork(
         branch="ecos/work", commit=head_of(harness), summary=summary, tests=("make test",)
     )
-    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     harness.settle()
 
 
@@ -141,8 +141,10 @@ def test_cli_review_warns_that_a_repair_commit_is_not_fetched_yet(capsys):
     assert "not read yet" not in print_review(harness, capsys)
     harness.says("anna", "WAZAA#60", "/ecos repair Round half to even.")
     harness.settle()
-    delivered = runs.Delivered(branch="ecos/work", commit="b" * 40)
-    harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
+    delivered = runs.PushedWork(branch="ecos/work", commit="b" * 40)
+    harness.end(
+        harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered
+    )
     assert "a newer commit, which ecos has not read yet" in print_review(harness, capsys)
 
 
@@ -150,7 +152,7 @@ def test_review_missing_a_reported_pull_request_is_marked_incomplete_and_offers_
     harness = RunHarness(2)
     harness.deliver(harness.job())
     job, anna = harness.job(), Visitor(harness, "anna")
-    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=61)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=61)
 
     assert "(ecos has not read its pull request yet)" in print_review(harness, capsys)
     assert "This review is incomplete" in anna.html(path_of(harness))

@@ -15,8 +15,8 @@ from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools import arguments as tools
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
-from bot.record.inbound import CommandSubmitted
+from bot.record.clients import AgentAttemptEnding
+from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.policy import Agent
 from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import Permission, TextId
@@ -57,7 +57,7 @@ def test_agent_output_and_cost_are_visible_only_with_write_access() -> None:
         replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
     )
     assert Visitor(harness, None, everything).json(page)["output"] is None
-    harness.end(job, AttemptEnding.TESTS_FAILED, output="last words")
+    harness.end(job, AgentAttemptEnding.TESTS_FAILED, output="last words")
     assert anna.json(page)["output"] == "last words"
     assert "the tests failed" in anna.html("/runs")
     assert "words" not in str([record.entry for record in harness.history.read()][-8:])
@@ -80,7 +80,7 @@ def test_user_with_triage_rights_can_stop_and_release_an_agent_run() -> None:
     )
     assert sent.headers["location"] == "/runs?a=1"
     assert harness.beat(job).message == "a person stopped it"
-    harness.end(job, AttemptEnding.STOPPED)
+    harness.end(job, AgentAttemptEnding.STOPPED)
     assert [row["state"] for row in tom.json("/runs")["waiting"]["rows"]] == ["stopped"]
     assert harness.next().job is None
     tom.post("/actions/release", **parse_form_fields(tom.html("/runs"), "/actions/release"))
@@ -103,7 +103,7 @@ def test_dashboard_action_rechecks_the_user_role_on_github() -> None:
     for late in (
         AnswerSubmitted(item, tom.user, asked.text, asked.text),
         AnswerSubmitted(item, anna.user, TextId("another"), asked.text),
-        CommandSubmitted(item, tom.user, ("release",)),
+        DashboardCommandSubmitted(item, tom.user, ("release",)),
     ):
         assert harness.run(harness.log_calls.submit_and_await_decision(late))[1][0].failed
     assert find_open_question(item, harness.state)
@@ -112,7 +112,7 @@ def test_dashboard_action_rechecks_the_user_role_on_github() -> None:
 def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> None:
     harness = RunHarness()
     harness.limit(attempts=1)
-    harness.end(job := harness.job(), AttemptEnding.NO_CHANGE)
+    harness.end(job := harness.job(), AgentAttemptEnding.NO_CHANGE)
     tom, page = Visitor(harness, "tom"), f"/runs/gerivdb/WAZAA/{job.number}"
     form = parse_form_fields(tom.html(page), "/actions/answer")
     for wrong in ({"text": " "}, {"text": "x" * 4_001}, {"text": "No", "version": "old"}):
@@ -172,7 +172,7 @@ def test_dashboard_key_signs_in_as_operator_and_is_removed_from_the_url(
         "it lacks the form's token"
     )
     assert sign_in_with_key(harness).post("/actions/stop", item=target).status_code == 303
-    assert harness.beat(job).stop is AttemptEnding.STOPPED
+    assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
 
 
 def test_dashboard_key_is_issued_only_without_oauth_and_on_localhost_or_https() -> None:
@@ -209,10 +209,10 @@ def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     harness = RunHarness()
     job, anna, item = harness.job(), Visitor(harness, "anna"), harness.id(harness.issue)
     anna.post("/actions/stop", **parse_form_fields(anna.html("/runs"), "/actions/stop"))
-    harness.end(job, AttemptEnding.STOPPED)
+    harness.end(job, AgentAttemptEnding.STOPPED)
     old = parse_form_fields(anna.html("/runs"), "/actions/release")
     assert anna.user is not None
-    overtaken = CommandSubmitted(item, anna.user, ("release",), TextId(""))
+    overtaken = DashboardCommandSubmitted(item, anna.user, ("release",), TextId(""))
 
     def refused() -> bool:
         answers = harness.run(harness.log_calls.submit_and_await_decision(overtaken))[1]
@@ -265,7 +265,7 @@ def test_writer_sees_profiles_of_own_repositories_when_the_newest_run_is_elsewhe
     harness = RunHarness(policy=replace(build_test_policy(), agents=team))
     harness.act(acts.SetRole("anna", other, "rita", Permission.WRITE))
     harness.job()
-    harness.ask(runs.Set("ada", runs.Limits(slots=2)))
+    harness.ask(runs.Set("ada", runs.ProfileLimits(slots=2)))
     assert [profile["name"] for profile in Visitor(harness, "rita").json("/runs")["profiles"]] == [
         "ada"
     ]

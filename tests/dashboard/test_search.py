@@ -5,7 +5,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from bot.dashboard.filters import STATUS_CHOICES, Filters
+from bot.dashboard.filters import STATUS_CHOICES, ItemFilters
 from bot.dashboard.pages import search
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
@@ -83,7 +83,7 @@ def test_search_candidate_set_contains_every_item_matching_the_filters(
     for asked in product(
         ("", "wazaa"), ("", "good first issue"), ("", *STATUS_CHOICES), ("", "ada", "tom", "anna")
     ):
-        filters = Filters("", *asked)
+        filters = ItemFilters("", *asked)
         passed = {*filter(filters.build_predicate(audience), audience.state.items)}
         assert passed <= {candidate.id for candidate in filters.find_candidates(audience.work)}, (
             asked

@@ -7,7 +7,7 @@ import pytest
 from bot.features.runs.operations import PREVIEW
 from bot.github.own.seal import append_seal
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.runs.faults_harness import report_base
@@ -65,7 +65,7 @@ def test_run_button_overrides_a_failing_base_branch_only_after_the_failure_is_kn
     harness = RunHarness(2, policy=STRICT)
     anna, fix = Visitor(harness, "anna"), path_of(harness.issues[1])
     press(anna, path_of(harness.issue), "run")
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     assert harness.next().job is None
     assert "fail on the base branch" in anna.html(fix)
     press(anna, fix, "run")
@@ -78,11 +78,11 @@ def test_failing_base_override_does_not_apply_to_a_new_failure_after_recovery():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")
     press(anna, path_of(harness.issue), "run")
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     press(anna, path_of(harness.issues[1]), "run")
     harness.wait(MINUTE)
     report_base(harness, None)
-    harness.end(harness.job(plan=None, issue=harness.issue), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(plan=None, issue=harness.issue), AgentAttemptEnding.BASE_FAILED)
     assert harness.next().job is None
 
 
@@ -91,7 +91,7 @@ def test_failing_base_override_persists_while_the_base_branch_keeps_failing():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")
     press(anna, path_of(harness.issue), "run")
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     press(anna, path_of(harness.issues[1]), "run")
     harness.wait(MINUTE)
     report_base(harness, "base-failed")

@@ -6,7 +6,7 @@ from pathlib import Path
 from bot.log.ledger import Ledger
 from bot.log.solo import SoloLog
 from bot.record import codec
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Parked, Received
 from bot.replica import DEDUPLICATED_KINDS
 from bot.system.clock import wall_clock
@@ -28,8 +28,8 @@ async def park(life: LiveSandbox, *causes: str) -> None:
     agreement = SoloLog(ledger, ReplicaId("past"), wall_clock)
     await agreement.claim_leadership()
     for cause in causes:
-        asked = Received(OperatorSpoke("anna", ("help",)))
+        asked = Received(TerminalCommandSubmitted("anna", ("help",)))
         for payload in (asked, Parked(cause, "a rule broke")):
-            await agreement.append([codec.encode(payload, cause)])
+            await agreement.append([codec.encode_as_proposal(payload, cause)])
     await agreement.close()
     ledger.close()

@@ -7,21 +7,21 @@ import asyncio
 import os
 import sys
 
-from bot.app import Timeouts
+from bot.app import ReplicaTimeouts
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.replica_lifecycle import run_replica
 from bot.vocabulary import Duration
 
 SHORT_WRITE_TIMEOUTS = WriteTimeouts(Duration(1_000), Duration(500))
-SHORT_TIMEOUTS = Timeouts(
+SHORT_TIMEOUTS = ReplicaTimeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     github=GitHubLimits().speed_up(50),
-    loop=Limits(
+    loop=ReplicaLimits(
         first_retry=Duration(100),
         reconcile=Duration(200),
         grace=Duration(100),

@@ -9,9 +9,9 @@ import pytest
 
 from bot.api.connection import ConnectionLimits
 from bot.config.messaging import EVENTS_TOPIC
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.replica_lifecycle import Running
-from bot.webhooks.client_limits import Quota
+from bot.webhooks.client_limits import ClientQuota
 from tests.cli.living import (
     STORY,
     LiveSandbox,
@@ -66,8 +66,8 @@ async def test_reader_and_worker_tokens_are_limited_to_their_own_endpoints(tmp_p
         httpx.AsyncClient() as client,
     ):
         tokens, folder = replica.bot.messaging.tokens, life.settings().data_dir
-        reader = await tokens.add(Grant("r", True))
-        worker = await tokens.add(Grant("w", queues=("crews",)))
+        reader = await tokens.add(ApiTokenGrant("r", True))
+        worker = await tokens.add(ApiTokenGrant("w", queues=("crews",)))
         operator = (folder / "operator.token").read_text()
         assert reader not in str([*replica.bot.ledger.read()])
         for token, status in ((reader, 200), (worker, 403), (operator, 401), ("ecos_0", 401)):
@@ -86,7 +86,7 @@ async def test_event_streams_are_capped_per_token_and_do_not_block_webhooks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(
-        "bot.api.server.build_default_limits", lambda: ConnectionLimits(Quota(3, 3), 3_600)
+        "bot.api.server.build_default_limits", lambda: ConnectionLimits(ClientQuota(3, 3), 3_600)
     )
     monkeypatch.setattr("bot.api.event_stream.MAX_READERS_PER_TOKEN", 5)
     async with (
@@ -94,7 +94,7 @@ async def test_event_streams_are_capped_per_token_and_do_not_block_webhooks(
         run_bot_in_sandbox(life) as replica,
         AsyncExitStack() as stack,
     ):
-        token = await replica.bot.messaging.tokens.add(Grant("r", True))
+        token = await replica.bot.messaging.tokens.add(ApiTokenGrant("r", True))
         client = await stack.enter_async_context(httpx.AsyncClient(base_url=replica.url))
         client.headers["authorization"] = f"Bearer {token}"
         answers = [

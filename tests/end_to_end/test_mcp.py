@@ -25,7 +25,7 @@ from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
 from tests.api.mcp_stage import build_output_validator, require_mcp_client_path
@@ -234,8 +234,8 @@ async def test_rejected_mcp_request_gets_a_reason_and_has_no_side_effects(tmp_pa
             http((await register_agent(life, bot))["ECOS_TOKEN"]) as web,
         ):
             url, tokens = f"{bot.url}/mcp", bot.bot.messaging.tokens
-            reader = await tokens.add(Grant("r", True))
-            unknown = await tokens.add(Grant("u", agent=True))
+            reader = await tokens.add(ApiTokenGrant("r", True))
+            unknown = await tokens.add(ApiTokenGrant("u", agent=True))
             for headers, status, why in (
                 ({"host": "localhost.c.test"}, 421, "ECOS_MCP_HOSTS"),
                 ({"origin": "https://app.test:8"}, 403, "ECOS_MCP_ORIGINS"),
@@ -291,7 +291,7 @@ async def test_mcp_call_gets_a_response_on_timeout_revocation_crash_or_invalid_u
     wire = httpx.ASGITransport(
         McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), settings)
     )
-    async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
+    async with http(await tokens.add(ApiTokenGrant("a", agent=True)), transport=wire) as web:
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
 
@@ -323,6 +323,6 @@ async def test_oversized_mcp_request_body_is_drained_before_the_413_response(
         TOOLS, tool, tokens, OperatorEndpoint("t", tool), McpSettings(deadline=DAY)
     )
     wire = httpx.ASGITransport(endpoint)
-    async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
+    async with http(await tokens.add(ApiTokenGrant("a", agent=True)), transport=wire) as web:
         answer = await web.post("http://localhost/mcp", content=body())
     assert (answer.status_code, len(pieces)) == (413, 0)

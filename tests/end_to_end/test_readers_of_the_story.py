@@ -13,7 +13,7 @@ from bot.lab.demo.run import demo_run
 from bot.lab.sandbox.stories.story import load_story
 from bot.messaging.events.event import EVENT_TYPE_PREFIX, list_event_types
 from bot.messaging.events.formats import CLOUD_EVENTS
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from tests.end_to_end.process import ROOT, ecos, wait_until
 from tests.messaging.redis_servers import RedisServer
 
@@ -58,7 +58,7 @@ async def test_event_consumers_get_every_event_in_order_despite_crashes_and_redi
 ) -> None:
     story, folder = load_story(ROOT / f"bot/lab/sandbox/stories/{name}.yml"), tmp_path
     async with demo_run(story, folder, 0) as play:
-        token = await play.run.bot.messaging.tokens.add(Grant("reader", everything=True))
+        token = await play.run.bot.messaging.tokens.add(ApiTokenGrant("reader", everything=True))
         play.bot.settings = replace(play.bot.settings, redis_url=redis_server.url)
         play.bot.kill()
         await play.rest()

@@ -13,7 +13,7 @@ from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.orchestrator.leader import Leader
-from bot.record.draft import CrewFault, DraftEngine
+from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
@@ -83,7 +83,7 @@ async def test_dropping_a_crew_job_falls_back_to_a_draft_without_a_model(tmp_pat
             await wait_until_bot_idle(life, replica)
             (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
 
-    assert (draft.engine, draft.fault) == (DraftEngine.TEMPLATE, CrewFault.BROKEN)
+    assert (draft.engine, draft.fault) == (DraftAuthorKind.TEMPLATE, CrewFault.BROKEN)
 
 
 @pytest.mark.long
@@ -125,5 +125,5 @@ async def test_crew_job_moves_to_another_worker_when_its_worker_is_killed(tmp_pa
                 await wait_until_bot_idle(life, replica)
             (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
 
-    assert draft.engine is DraftEngine.CREW
+    assert draft.engine is DraftAuthorKind.CREW
     assert any("the model `openai/fake`" in comment for comment in life.comments())

@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 
-from bot.app import Adapters
+from bot.app import ReplicaAdapters
 from bot.replica_lifecycle import Running, run_replica
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant
@@ -24,6 +24,8 @@ class Clock:
 @asynccontextmanager
 async def bot(life: LiveSandbox, clock: Clock, **changed: str) -> AsyncIterator[Running]:
     settings = replace(life, environment=life.environment | changed).settings()
-    async with run_replica(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
+    async with run_replica(
+        replace(settings, crews=None), LONG_TIMEOUTS, ReplicaAdapters(clock)
+    ) as run:
         life.box.webhook_url = f"{run.url}/webhooks"
         yield run

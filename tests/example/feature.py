@@ -16,15 +16,15 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
-from bot.record.fact import Fact, OperatorAnswered
+from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, Permission
 
@@ -37,7 +37,7 @@ WAVES = FeatureTable("waves", IssueId, int)
 class Wave(Command):
     """The command ``/ecos wave``."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
     """The item to greet. ``None`` means the item on which the command was written."""
 
 
@@ -77,7 +77,7 @@ def _decide_wave_call(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, WaveCalled):
         return EMPTY_DECISION
     waved = Waved(inbound.item, inbound.provenance)
-    return Decision(facts=(waved, OperatorAnswered(())))
+    return Decision(facts=(waved, TerminalCommandAnswered(())))
 
 
 def _count_wave(branch: State, fact: Waved, index: Index, now: Instant) -> None:
@@ -112,7 +112,7 @@ WAVE = Feature(
     ),
     command_handlers=(CommandHandler(Wave, _handle_wave_command),),
     rules=(_decide_wave_call,),
-    folds=(Fold(Waved, _count_wave),),
+    folds=(FactFold(Waved, _count_wave),),
     tables=(WAVES,),
     message_renderers=(MessageRenderer(WavesShown, _render_wave_reply),),
     log_descriptions=(

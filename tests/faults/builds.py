@@ -22,7 +22,7 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
 from bot.replica import Replica
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 
 OriginalFunction = Callable[..., Any]
 NEW_KIND = "comment-counted"
@@ -58,7 +58,7 @@ def _register_new_fact_kind() -> None:
 
     register_features()
     register_feature_rows(
-        (*FEATURES, Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),)))
+        (*FEATURES, Feature(rules=(rule,), folds=(FactFold(Counted, lambda *_: None),)))
     )
 
 

@@ -39,7 +39,7 @@ from bot.log.errors import NotCommitted
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.entry import CommittedEntry, Proposal
 from bot.replica_lifecycle import Running
 from bot.state.snapshot import compute_state_hash
@@ -96,7 +96,7 @@ async def _run_barrier_and_report(real: OriginalFunction, engine: object) -> obj
 
 
 def _record_and_report(
-    real: OriginalFunction, context: Context, committed: CommittedEntry
+    real: OriginalFunction, context: WorkerContext, committed: CommittedEntry
 ) -> object:
     entry, waited = committed.entry, context.state.waiting
     payload = real(context, committed)
@@ -220,7 +220,7 @@ def _start_member(arguments: list[str]) -> int:
     for kind in (RaftEngine, EtcdEngine):
         wrap_function(kind, "append", _append_and_report)
         wrap_function(kind, "fetch_read_index", _run_barrier_and_report)
-    wrap_function(Context, "apply_entry", _record_and_report)
+    wrap_function(WorkerContext, "apply_entry", _record_and_report)
     wrap_function(serve, "run_replica", _run_with_order_handler)
     return main(["serve", "--group", file])
 

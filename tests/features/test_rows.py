@@ -15,11 +15,11 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import COMMAND_HANDLERS
 from bot.orchestrator.say.replies import MESSAGE_RENDERERS
 from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
-from bot.record.action import Action, Refresh
-from bot.record.detail import WriteDetail
+from bot.record.action import Action, RefreshItemAspect
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.draft import DraftPurpose
-from bot.record.fact import Fact, OperatorAnswered
-from bot.record.inbound import FeatureInbound, Inbound, OperatorSpoke
+from bot.record.fact import Fact, TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound, TerminalCommandSubmitted
 from bot.record.message import Message
 from bot.registry import Registry
 from bot.state.fold.facts import FOLDS
@@ -45,7 +45,7 @@ def test_each_fact_has_one_fold_and_each_logged_type_has_one_description() -> No
     facts = Counter(list_record_subclasses(Fact))
     told = (
         facts
-        + Counter(list_record_subclasses(WriteDetail))
+        + Counter(list_record_subclasses(WriteOutcomeDetail))
         + Counter(list_record_subclasses(FeatureInbound))
     )
 
@@ -54,10 +54,14 @@ def test_each_fact_has_one_fold_and_each_logged_type_has_one_description() -> No
 
 
 def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> None:
-    actions = {(noun, None) for noun in list_record_subclasses(Action) if noun is not Refresh}
+    actions = {
+        (noun, None) for noun in list_record_subclasses(Action) if noun is not RefreshItemAspect
+    }
     rows = Counter((row.action, row.aspect) for row in WRITE_KINDS.rows)
 
-    assert rows == Counter(actions | {(Refresh, aspect) for aspect in get_maintained_aspects()})
+    assert rows == Counter(
+        actions | {(RefreshItemAspect, aspect) for aspect in get_maintained_aspects()}
+    )
 
 
 def test_each_message_type_has_exactly_one_renderer() -> None:
@@ -69,15 +73,17 @@ def test_each_message_type_has_exactly_one_renderer() -> None:
 def test_feature_rule_runs_after_the_core_rules() -> None:
     def rule(inbound: Inbound, situation: Situation) -> Decision:
         return (
-            Decision((OperatorAnswered(()),))
-            if isinstance(inbound, OperatorSpoke)
+            Decision((TerminalCommandAnswered(()),))
+            if isinstance(inbound, TerminalCommandSubmitted)
             else EMPTY_DECISION
         )
 
     with register_extra_feature(Feature(rules=(rule,))):
-        decided = Decider().build_decided_entry("1/0", OperatorSpoke("root", ("help",)), ())
+        decided = Decider().build_decided_entry(
+            "1/0", TerminalCommandSubmitted("root", ("help",)), ()
+        )
 
-    assert decided.facts[1:] == (OperatorAnswered(()),)
+    assert decided.facts[1:] == (TerminalCommandAnswered(()),)
 
 
 def test_every_field_of_a_feature_is_added_to_a_registry() -> None:

@@ -6,7 +6,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bot.commands.catalogue import format_canonical_command
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.config.document import parse_document
 from bot.config.folder import get_settings_path
@@ -22,28 +22,28 @@ from bot.features.drafts.research.matcher import match_closest_paper
 from bot.features.drafts.research.references import find_references, find_unparsed_entries
 from bot.features.sessions.yjs.authorship import check_update
 from bot.features.sessions.yjs.binary import BinaryReader
-from bot.features.sessions.yjs.document import Document
+from bot.features.sessions.yjs.document import SessionDocument
 from bot.features.sessions.yjs.edit import split_update
 from bot.features.sessions.yjs.update import count_utf16_units, decode_update, encode_update
 from bot.orchestrator.runtime.paper_library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
-from bot.text.entries import EntryKind
-from bot.text.links import MAX_EVIDENCE_CHARS, apply_closing_keywords, read_links
+from bot.text.entries import OutlineEntryKind
+from bot.text.links import MAX_EVIDENCE_CHARS, apply_github_closing_keywords, read_links
 from bot.text.markdown.inline import InlineKind
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
+from bot.text.outline import read_outline_entries
 from bot.text.plain import sanitize_quotation, to_plain_line
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.text.section import SectionPlacementError, find_section, set_section, strip_sections
-from bot.text.skills import build_marks
+from bot.text.skills import build_assignee_and_label_marks
 from bot.text.words import extract_keywords
 from bot.vocabulary import RepoName
 from tests.features.sessions.writers import NOW
 
 register_features()
 
-GRAMMAR = build_grammar(aliases=("wazaa", "fluence"))
+GRAMMAR = build_grammar_settings(aliases=("wazaa", "fluence"))
 _CONTROLS = dict.fromkeys(range(3), "\ufffd")
 
 
@@ -67,7 +67,7 @@ def links(data: bytes) -> None:
             assert piece.text == text[piece.start : piece.end].translate(_CONTROLS)
     for description in (False, True):
         parsed_links = read_links(document, GRAMMAR, description=description)
-        for claim in (*parsed_links.claims, *apply_closing_keywords(parsed_links.claims)):
+        for claim in (*parsed_links.claims, *apply_github_closing_keywords(parsed_links.claims)):
             assert 0 <= claim.start < claim.end <= min(len(text), claim.start + MAX_EVIDENCE_CHARS)
             assert 0 <= claim.mention.start < claim.mention.end <= len(text)
         for unread_link in parsed_links.unread:
@@ -84,30 +84,30 @@ def commands(data: bytes) -> None:
     """Check that command parsing gives valid offsets and results that can be serialized."""
     for placed in parse_commands(text := _decode_text(data), GRAMMAR):
         assert 0 <= placed.start < placed.end <= len(text)
-        if isinstance(placed.command, Mistake):
+        if isinstance(placed.command, CommandMistake):
             assert placed.start <= placed.command.start <= placed.command.end <= placed.end
-            codec.dump(placed.command)
+            codec.encode_document(placed.command)
         else:
-            codec.dump(placed.key)
+            codec.encode_document(placed.key)
     typed = parse_terminal_command(text.split(" ")[1:], GRAMMAR)
-    assert isinstance(typed, Mistake) or format_canonical_command(typed)
+    assert isinstance(typed, CommandMistake) or format_canonical_command(typed)
 
 
 def plans(data: bytes) -> None:
     """Check that the entries parsed from a plan have valid offsets, nesting and texts."""
     text = strip_sections(_decode_text(data))
-    entries = read_entries(parse_markdown(text), GRAMMAR, 200)
+    entries = read_outline_entries(parse_markdown(text), GRAMMAR, 200)
     for index, entry in enumerate(entries):
         assert entry.words == to_plain_line(entry.words, 200) != ""
         assert 0 <= entry.start < entry.end <= len(text)
-        assert entry.ticked is None or entry.kind is EntryKind.TASK
+        assert entry.ticked is None or entry.kind is OutlineEntryKind.TASK
         assert entry.under is None or entry.under < index
         assert all(
             entry.start <= mention.start < mention.end <= len(text) for mention in entry.mentions
         )
         assert sanitize_quotation(quotation := sanitize_quotation(entry.words)) == quotation
         assert all(extract_keywords(entry.words))
-    codec.dump(build_marks((), text.split("\n")[:5], None))
+    codec.encode_document(build_assignee_and_label_marks((), text.split("\n")[:5], None))
 
 
 def papers(data: bytes) -> None:
@@ -116,19 +116,19 @@ def papers(data: bytes) -> None:
     for reference in find_references(text):
         assert reference.id or reference.title
         assert not reference.id or Paper(reference.id, "").url
-        codec.dump(
+        codec.encode_document(
             match_closest_paper(reference, [Paper("10.5555/1", reference.title, reference.authors)])
         )
-    codec.dump(find_unparsed_entries(text))
+    codec.encode_document(find_unparsed_entries(text))
 
 
 def configuration(data: bytes) -> None:
     """Check that the parsers of configuration files, the policy and saved settings raise only the expected errors."""
     for kind in (FileKind.OWNER, FileKind.REPOSITORY):
-        codec.dump(build_config_file_record(data, kind, RepoName("octo", "docs"), None))
+        codec.encode_document(build_config_file_record(data, kind, RepoName("octo", "docs"), None))
     with suppress(NotTextError, Misconfigured):
         policy = parse_policy(parse_document(decode_text(data), "ecosystem.yml"))
-        codec.dump([compute_policy_hash(policy), *find_policy_warnings(policy)])
+        codec.encode_document([compute_policy_hash(policy), *find_policy_warnings(policy)])
     if b"=" in data:
         with TemporaryDirectory() as folder, suppress(Misconfigured):
             get_settings_path(Path(folder)).touch(0o600)
@@ -146,7 +146,7 @@ def updates(data: bytes) -> None:
     ``data`` holds updates by one agent, each after its length. Pads are not compared: see
     docs/dev/formats.md.
     """
-    document, reader = Document(), BinaryReader(data)
+    document, reader = SessionDocument(), BinaryReader(data)
     accepted: list[bytes] = []
     with suppress(UserMistake):
         while True:
@@ -155,7 +155,7 @@ def updates(data: bytes) -> None:
             )
             accepted += (parts := [*map(encode_update, split_update(checked.accepted))])
             _apply_accepted_updates(document, parts)
-    _apply_accepted_updates(replica := Document(), accepted[::-1])
+    _apply_accepted_updates(replica := SessionDocument(), accepted[::-1])
     assert (replica.notes, replica.clocks) == (document.notes, document.clocks)
     assert count_utf16_units(document.pad) <= sum(document.clocks.values())
     with suppress(UserMistake):
@@ -163,7 +163,7 @@ def updates(data: bytes) -> None:
         document.encode_missing_update(data[-3:])
 
 
-def _apply_accepted_updates(document: Document, accepted: list[bytes]) -> None:
+def _apply_accepted_updates(document: SessionDocument, accepted: list[bytes]) -> None:
     """Add updates that passed the authorship check to ``document``, and fail if it refuses one."""
     try:
         for update in accepted:

@@ -11,19 +11,19 @@ from bot.config.document import ConfigMistake, parse_document
 from bot.orchestrator.runtime.paper_library import split_normalized_words
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
-from bot.text.relations import build_grammar, normalize_words
+from bot.text.outline import read_outline_entries
+from bot.text.relations import build_grammar_settings, normalize_words
 from bot.text.section import strip_sections
 from tests.text.statements import find_links
 
-GRAMMAR = build_grammar(aliases=("wazaa",))
+GRAMMAR = build_grammar_settings(aliases=("wazaa",))
 
 HUGE_ENTITY = f"&#{'9' * 5_000};"
 """Python refuses to parse a number of so many digits."""
 
 
 def planned(source: str) -> list[str]:
-    return [entry.words for entry in read_entries(parse_markdown(source), GRAMMAR, 80)]
+    return [entry.words for entry in read_outline_entries(parse_markdown(source), GRAMMAR, 80)]
 
 
 def refusal(text: str) -> tuple[int, str]:

@@ -5,9 +5,9 @@ from typing import Any
 
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.port import Call, GitHubAnswer
-from bot.github.writes.task import Task, TimedOutcome
+from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.lab.sandbox.acts import Comment
-from bot.record.action import Refresh, Reply
+from bot.record.action import RefreshItemAspect, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import CommentId
 from tests.github.virtual import REPOSITORY_NAME, ActionHarness
@@ -15,14 +15,14 @@ from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 TEXT, OTHER = "What was asked", "Something else"
 
 
-def build_reply_task(stage: ActionHarness, **more: Any) -> Task:
+def build_reply_task(stage: ActionHarness, **more: Any) -> WriteTask:
     """Return a task that posts a reply. ``more`` overrides fields of the task."""
     return stage.task(Reply(stage.item, (HelpShown(),)), **{"text": TEXT} | more)
 
 
-def build_roll_up_task(stage: ActionHarness, **more: Any) -> Task:
+def build_roll_up_task(stage: ActionHarness, **more: Any) -> WriteTask:
     """Return a task that brings the roll-up up to date. ``more`` overrides fields of the task."""
-    return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **{"text": TEXT} | more)
+    return stage.task(RefreshItemAspect(stage.item, ROLL_UP_ASPECT), **{"text": TEXT} | more)
 
 
 def comment_as_person(stage: ActionHarness, body: str) -> CommentId:

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.github.writes.marker import append_marker, build_kept_comment_marker
-from bot.github.writes.task import EarlierAttempts, Postponed, Settled
+from bot.github.writes.task import EarlierAttempts, FinalCheckResult, WritePostponed
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.vocabulary import Duration, Instant
@@ -77,7 +77,7 @@ def test_retry_of_a_rollup_recreation_is_postponed_while_the_first_post_may_stil
         stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
     )
 
-    assert isinstance(again, Postponed)
+    assert isinstance(again, WritePostponed)
     stage.do(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
     assert stage.comments() == [TEXT]
 
@@ -95,7 +95,7 @@ def test_recheck_does_not_edit_a_rollup_that_is_to_be_recreated(stage: ActionHar
 
     assert (
         run_attempt(stage, settle_task(build_roll_up_task(stage, comment=known, anew=True)))
-        == Settled()
+        == FinalCheckResult()
     )
 
     assert "PATCH" not in list_http_methods(stage)

@@ -6,13 +6,13 @@ from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.writes.classify import (
     MAX_RETRY_DELAY,
     CallResult,
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     classify_outcome,
     postpone_or_give_up,
 )
-from bot.github.writes.task import EarlierAttempts, GivenUp, Postponed, TimedOutcome
+from bot.github.writes.task import EarlierAttempts, GivenUp, TimedOutcome, WritePostponed
 from bot.record.action import Reply
 from bot.vocabulary import InstallationId, Instant
 from tests.github.virtual import ActionHarness
@@ -30,14 +30,14 @@ def meaning(outcome: Outcome, call: Call = WRITE, tries: int = 0) -> CallResult:
 def test_2xx_is_classified_as_success_with_githubs_request_id(status: int) -> None:
     answer = GitHubAnswer(status, {"x-github-request-id": "AB12"}, {"id": 1})
 
-    assert meaning(answer) == Success(status, {"id": 1}, NOW, "AB12")
+    assert meaning(answer) == CallSuccess(status, {"id": 1}, NOW, "AB12")
 
 
 @pytest.mark.parametrize("status", [400, 403, 404, 410, 422, 451])
 def test_permanent_4xx_errors_are_classified_as_denied(status: int) -> None:
     denied = meaning(GitHubAnswer(status, body={"message": "No"}))
 
-    assert denied == Denied(status, f"{status} No", NOW, None)
+    assert denied == PermanentRefusal(status, f"{status} No", NOW, None)
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,7 @@ def test_403_reason_names_the_missing_permission() -> None:
         GitHubAnswer(403, needed, {"message": "Resource not accessible by integration"})
     )
 
-    assert isinstance(denied, Denied)
+    assert isinstance(denied, PermanentRefusal)
     assert denied.reason == "403 Resource not accessible by integration (needs issues=write)"
 
 
@@ -114,11 +114,11 @@ def test_action_is_given_up_after_failing_for_a_day() -> None:
     day = 24 * 3_600_000
     stage = ActionHarness()
 
-    def after(waited: int) -> Postponed | GivenUp:
+    def after(waited: int) -> WritePostponed | GivenUp:
         tries = EarlierAttempts(5, Instant(NOW - waited), NOW)
         return postpone_or_give_up(stage.task(Reply(stage.item, ()), tries=tries), later)
 
-    assert after(day - 1) == Postponed("502", Instant(NOW + 1), uncertain=True)
+    assert after(day - 1) == WritePostponed("502", Instant(NOW + 1), uncertain=True)
     assert after(day) == GivenUp("outage: 502", uncertain=True)
 
 
@@ -128,7 +128,7 @@ def test_uncertain_write_stays_uncertain_after_a_later_definite_failure() -> Non
     task = stage.task(Reply(stage.item, ()), tries=tries)
 
     assert postpone_or_give_up(task, RetryLater("429", NOW, NOW, uncertain=False)).uncertain
-    assert postpone_or_give_up(task, Denied(404, "404", NOW, None)).uncertain
+    assert postpone_or_give_up(task, PermanentRefusal(404, "404", NOW, None)).uncertain
 
 
 @pytest.mark.parametrize(
@@ -145,4 +145,4 @@ def test_denial_reason_includes_githubs_error_details_as_one_sanitized_line(
 ) -> None:
     denied = meaning(GitHubAnswer(422, body={"message": "No", "errors": errors}))
 
-    assert denied == Denied(422, reason, NOW, None)
+    assert denied == PermanentRefusal(422, reason, NOW, None)

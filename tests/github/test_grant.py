@@ -12,7 +12,7 @@ from bot.github.app_permissions import (
     read_missing_grants,
 )
 from bot.github.port import GitHubAnswer, NoAnswer
-from bot.record.observed import Lacks
+from bot.record.observed import MissingAppPermissions
 from bot.vocabulary import InstallationId
 
 
@@ -29,15 +29,25 @@ def test_installation_permissions_are_requested_with_app_authentication() -> Non
 @pytest.mark.parametrize(
     ("permissions", "events", "lacks"),
     [
-        (PERMISSIONS, EVENTS, Lacks()),
-        (dict(PERMISSIONS, metadata="write", checks="write"), (*EVENTS, "push"), Lacks()),
-        (dict(PERMISSIONS, issues="read"), EVENTS, Lacks(("issues: write",))),
-        ({}, None, Lacks(tuple(f"{name}: {PERMISSIONS[name]}" for name in PERMISSIONS), EVENTS)),
-        (PERMISSIONS, EVENTS[1:], Lacks((), EVENTS[:1])),
+        (PERMISSIONS, EVENTS, MissingAppPermissions()),
+        (
+            dict(PERMISSIONS, metadata="write", checks="write"),
+            (*EVENTS, "push"),
+            MissingAppPermissions(),
+        ),
+        (dict(PERMISSIONS, issues="read"), EVENTS, MissingAppPermissions(("issues: write",))),
+        (
+            {},
+            None,
+            MissingAppPermissions(
+                tuple(f"{name}: {PERMISSIONS[name]}" for name in PERMISSIONS), EVENTS
+            ),
+        ),
+        (PERMISSIONS, EVENTS[1:], MissingAppPermissions((), EVENTS[:1])),
     ],
 )
 def test_missing_permissions_and_events_of_an_installation_are_listed(
-    permissions: Any, events: Any, lacks: Lacks
+    permissions: Any, events: Any, lacks: MissingAppPermissions
 ) -> None:
     assert read_missing_grants(told(permissions, events)) == lacks
 

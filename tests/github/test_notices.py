@@ -1,4 +1,4 @@
-from bot.github.notices import Notices
+from bot.github.notices import ApiWarningTracker
 from bot.github.port import Call, GitHubAnswer
 from bot.vocabulary import InstallationId
 
@@ -6,7 +6,7 @@ HOME = InstallationId(1)
 
 
 def test_404_and_410_count_as_refusals_for_writes_but_not_for_reads() -> None:
-    notices = Notices(lambda _: None)
+    notices = ApiWarningTracker(lambda _: None)
     for method in ("GET", "POST"):
         for status in (404, 410, 502):
             notices.observe_outcome(
@@ -23,7 +23,7 @@ def test_404_and_410_count_as_refusals_for_writes_but_not_for_reads() -> None:
 
 def test_warning_for_a_404_on_a_reaction_says_the_comment_may_just_be_deleted() -> None:
     warned: list[str] = []
-    notices = Notices(warned.append)
+    notices = ApiWarningTracker(warned.append)
     notices.observe_outcome(
         Call(HOME, "POST", "/repos/a/b/issues/comments/1/reactions"), GitHubAnswer(404)
     )

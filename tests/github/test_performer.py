@@ -18,17 +18,17 @@ from bot.github.writes.marker import append_marker, build_kept_comment_marker, b
 from bot.github.writes.reaction import add_reaction
 from bot.github.writes.task import (
     EarlierAttempts,
+    FinalCheckResult,
     GivenUp,
-    Performed,
-    Postponed,
-    Settled,
-    Task,
     TimedOutcome,
+    WritePerformed,
+    WritePostponed,
+    WriteTask,
 )
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, EditComment
 from bot.orchestrator.act.action_run import perform_task, settle_task
-from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, Refresh
+from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, RefreshItemAspect
 from bot.vocabulary import CommentId, Duration, Index, Instant
 from tests.github.performer_harness import (
     OTHER,
@@ -52,9 +52,9 @@ def stage() -> ActionHarness:
     return ActionHarness()
 
 
-def build_label_task(stage: ActionHarness, present: bool, **more: Any) -> Task:
+def build_label_task(stage: ActionHarness, present: bool, **more: Any) -> WriteTask:
     """Return a task that adds or removes the blocked label. ``more`` overrides fields of the task."""
-    aspect = Refresh(stage.item, BLOCKED_LABEL)
+    aspect = RefreshItemAspect(stage.item, BLOCKED_LABEL)
     return stage.task(aspect, **{"plan": Label(LABEL), "present": present} | more)
 
 
@@ -133,7 +133,9 @@ def test_reply_retry_is_postponed_while_the_first_attempt_may_still_appear(
 ) -> None:
     stage.now = Instant(START + 19_000)
 
-    assert run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))) == Postponed(
+    assert run_attempt(
+        stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))
+    ) == WritePostponed(
         "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
     )
     assert list_http_methods(stage) == ["GET"]
@@ -145,7 +147,7 @@ def test_reply_that_times_out_or_gets_502_is_retried_after_20_seconds(
 ) -> None:
     result = run_with_outcomes(perform_task(build_reply_task(stage)), outcome)
 
-    assert isinstance(result, Postponed)
+    assert isinstance(result, WritePostponed)
     assert (result.retry_at, result.uncertain) == (START + 20_000, True)
 
 
@@ -176,7 +178,7 @@ def test_recheck_keeps_the_recorded_reply_and_deletes_its_duplicate(stage: Actio
 
     assert run_attempt(
         stage, settle_task(build_reply_task(stage, comment=kept, tries=UNCERTAIN))
-    ) == Settled(1)
+    ) == FinalCheckResult(1)
     assert stage.comment_ids() == [kept]
     assert late not in stage.comment_ids()
 
@@ -199,7 +201,7 @@ def test_a_reply_that_a_person_deleted_stays_deleted(stage: ActionHarness) -> No
 
     assert run_attempt(
         stage, settle_task(build_reply_task(stage, comment=done.comment))
-    ) == Settled(0)
+    ) == FinalCheckResult(0)
     assert stage.comments() == []
 
 
@@ -211,7 +213,9 @@ def test_timed_out_deletion_of_a_duplicate_is_retried_and_counted_once(
     comment_as_app(stage, body)
     stage.inject_faults(faults.FaultPlan((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
 
-    assert run_attempt(stage, settle_task(build_reply_task(stage, tries=UNCERTAIN))) == Settled(1)
+    assert run_attempt(
+        stage, settle_task(build_reply_task(stage, tries=UNCERTAIN))
+    ) == FinalCheckResult(1)
     assert list_http_methods(stage) == ["GET", "DELETE", "DELETE"]
 
 
@@ -225,8 +229,8 @@ def test_duplicate_comment_whose_deletion_fails_is_deleted_on_the_next_attempt(
         comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
     stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(502), "DELETE", times=2),)))
 
-    assert isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
-    assert not isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
+    assert isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), WritePostponed)
+    assert not isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), WritePostponed)
     assert len(stage.comments()) == 3
 
 
@@ -252,7 +256,7 @@ def test_reply_that_github_rejects_as_too_long_is_given_up(stage: ActionHarness)
 def test_malformed_201_response_leaves_the_write_uncertain(stage: ActionHarness, body: Any) -> None:
     result = run_with_outcomes(perform_task(build_reply_task(stage)), GitHubAnswer(201, body=body))
 
-    assert isinstance(result, Postponed)
+    assert isinstance(result, WritePostponed)
     assert result.uncertain
 
 
@@ -264,7 +268,7 @@ def test_comment_without_an_author_is_not_taken_for_the_bots_reply(stage: Action
         perform_task(build_reply_task(stage, tries=tries)), GitHubAnswer(200, body=[ghost])
     )
 
-    assert result == Postponed(
+    assert result == WritePostponed(
         "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
     )
 
@@ -361,9 +365,11 @@ def test_404_during_a_rollup_write_completes_a_deletion_and_postpones_an_edit(
     )
 
     if text is None:
-        assert isinstance(result, Performed)
+        assert isinstance(result, WritePerformed)
     else:
-        assert result == Postponed("the comment went before it was written", START, uncertain=False)
+        assert result == WritePostponed(
+            "the comment went before it was written", START, uncertain=False
+        )
 
 
 def test_rollup_update_is_postponed_when_fetching_the_comment_times_out(
@@ -372,7 +378,7 @@ def test_rollup_update_is_postponed_when_fetching_the_comment_times_out(
     task = build_roll_up_task(stage, comment=CommentId(5))
 
     assert isinstance(
-        run_with_outcomes(perform_task(task), NoAnswer("time-out", sent=True)), Postponed
+        run_with_outcomes(perform_task(task), NoAnswer("time-out", sent=True)), WritePostponed
     )
 
 
@@ -381,7 +387,7 @@ def test_rollup_is_not_posted_while_an_earlier_uncertain_write_may_still_appear(
 ) -> None:
     result = run_attempt(stage, perform_task(build_roll_up_task(stage, tries=UNCERTAIN)))
 
-    assert isinstance(result, Postponed)
+    assert isinstance(result, WritePostponed)
     assert stage.comments() == []
 
 
@@ -424,7 +430,7 @@ def test_label_is_rechecked_while_an_older_removal_may_still_land(stage: ActionH
 
 
 def test_recheck_does_not_create_a_missing_rollup(stage: ActionHarness) -> None:
-    assert run_attempt(stage, settle_task(build_roll_up_task(stage))) == Settled()
+    assert run_attempt(stage, settle_task(build_roll_up_task(stage))) == FinalCheckResult()
     assert stage.comments() == []
 
 
@@ -432,7 +438,7 @@ def test_failed_rollup_edit_during_a_recheck_is_retried(stage: ActionHarness) ->
     comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(502), "PATCH"),)))
 
-    assert isinstance(run_attempt(stage, settle_task(build_roll_up_task(stage))), Postponed)
+    assert isinstance(run_attempt(stage, settle_task(build_roll_up_task(stage))), WritePostponed)
     settled = run_attempt(stage, settle_task(build_roll_up_task(stage)))
     assert (settled.rewritten, settled.as_of) == (True, Index(7))
     assert stage.comments() == [TEXT]
@@ -489,7 +495,7 @@ def test_recheck_corrects_a_label_changed_by_a_late_request(
     first = run_attempt(stage, settle_task(build_label_task(stage, present=present)))
     second = run_attempt(stage, settle_task(build_label_task(stage, present=present)))
 
-    assert (first.rewritten, second) == (True, Settled())
+    assert (first.rewritten, second) == (True, FinalCheckResult())
     assert stage.labels() == ([LABEL] if present else [])
 
 
@@ -500,8 +506,8 @@ UNLABELLED = GitHubAnswer(200, body={"labels": []})
 @pytest.mark.parametrize(
     ("outcomes", "end"),
     [
-        ((GitHubAnswer(502),), Postponed),
-        ((UNLABELLED, GitHubAnswer(502)), Postponed),
+        ((GitHubAnswer(502),), WritePostponed),
+        ((UNLABELLED, GitHubAnswer(502)), WritePostponed),
         ((UNLABELLED, GitHubAnswer(404)), GivenUp),
         ((UNLABELLED, GitHubAnswer(422)), GivenUp),
     ],
@@ -542,7 +548,7 @@ def test_repeated_reaction_is_reported_as_already_present(stage: ActionHarness) 
 
     assert not run_attempt(stage, perform_task(task)).already
     assert run_attempt(stage, perform_task(task)).already
-    assert run_attempt(stage, settle_task(task)) == Settled()
+    assert run_attempt(stage, settle_task(task)) == FinalCheckResult()
     assert stage.reactions() == ["eyes"]
 
 
@@ -583,6 +589,6 @@ def test_exactly_one_comment_remains_after_random_faults_and_crashes(
 
     ending = stage.do(make(stage))
 
-    assert isinstance(ending.result, Performed)
+    assert isinstance(ending.result, WritePerformed)
     assert stage.comments() == [TEXT]
     assert ending.twins_removed <= stage.count_created_comments() - 1

@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.rollup.pin import PinEnd, PinEnded, PinPlan
 from bot.github.writes.marker import append_marker, build_kept_comment_marker
-from bot.github.writes.task import Performed, Postponed, Task, WriteResult
+from bot.github.writes.task import WritePerformed, WritePostponed, WriteResult, WriteTask
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
 from bot.orchestrator.act.action_run import perform_task
@@ -37,12 +37,12 @@ def pinned(stage: ActionHarness) -> CommentId | None:
 
 def pin_of(done: WriteResult) -> PinEnd | None:
     """How it stands with the pin, as far as a receipt tells."""
-    assert isinstance(done, Performed)
+    assert isinstance(done, WritePerformed)
     ended = done.details.get(PinEnded)
     return None if ended is None else ended.end
 
 
-def known(stage: ActionHarness, before: Performed, **more: object) -> Task:
+def known(stage: ActionHarness, before: WritePerformed, **more: object) -> WriteTask:
     """The next task, which knows of the receipt ``before``."""
     return build_roll_up_task(
         stage, **{"comment": before.comment, "plan": PinPlan(True, pin_of(before))} | more
@@ -150,7 +150,7 @@ def test_refused_pin_request_does_not_fail_the_rollup_write(
 
     assert stage.comments() == [TEXT]
     if status == 403:
-        assert isinstance(result, Postponed), "the sandbox means its secondary limit"
+        assert isinstance(result, WritePostponed), "the sandbox means its secondary limit"
     else:
         assert pin_of(result) is PinEnd.REFUSED
 
@@ -162,7 +162,7 @@ def test_rate_limited_pin_is_retried_without_posting_a_second_rollup(stage: Acti
 
     first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=PinPlan(True))))
 
-    assert isinstance(first, Postponed)
+    assert isinstance(first, WritePostponed)
     assert first.uncertain, "the comment is there, and lists may not show it yet"
     assert stage.comments() == [TEXT]
     stage.do(build_roll_up_task(stage, plan=PinPlan(True)))

@@ -8,7 +8,7 @@ from bot.github.reader import NotOffered
 from bot.github.reconcile import (
     DeliveryAttempt,
     DeliveryWindow,
-    MissedDeliveries,
+    MissedDeliveryReport,
     build_delivery_attempts_call,
     build_redelivery_call,
     find_missed_deliveries,
@@ -91,7 +91,7 @@ def test_missing_delivery_is_reported_once_with_its_latest_attempt() -> None:
         work.send(page(listed(2, "d", 30, action="opened"), listed(1, "d", 5)))
 
     last = DeliveryAttempt(AttemptId(2), "d", Instant(NINE + 30_000), "issues", "opened", 0)  # type: ignore[arg-type]
-    assert end.value.value == MissedDeliveries((last,), Instant(NINE + 40_000))
+    assert end.value.value == MissedDeliveryReport((last,), Instant(NINE + 40_000))
     assert build_redelivery_call(last.id).path == "/app/hook/deliveries/2/attempts"
 
 

@@ -9,11 +9,11 @@ from bot.github.native_relations import build_related_items_call, has_native_rel
 from bot.github.port import Call, Outcome
 from bot.github.registration import INSTALLATIONS_PATH, fetch_raw_answer
 from bot.github.writes.marker import append_marker, build_kept_comment_marker
-from bot.github.writes.task import Performed
+from bot.github.writes.task import WritePerformed
 from bot.lab.sandbox import acts, paging
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
-from bot.record.action import Refresh, Reply
+from bot.record.action import RefreshItemAspect, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import Relation
 from tests.github.performer_harness import comment_as_app, comment_as_person
@@ -55,9 +55,9 @@ def test_existing_rollup_is_found_on_a_later_page_of_comments() -> None:
         comment_as_person(stage, f"before {nth}")
     known = comment_as_app(stage, append_marker("old", build_kept_comment_marker("links", "old")))
 
-    done = stage.do(stage.task(Refresh(stage.item, ROLL_UP_ASPECT), text="new")).result
+    done = stage.do(stage.task(RefreshItemAspect(stage.item, ROLL_UP_ASPECT), text="new")).result
 
-    assert isinstance(done, Performed)
+    assert isinstance(done, WritePerformed)
     assert done.comment == known
     assert stage.count_created_comments() == 1
 

@@ -3,10 +3,10 @@
 import pytest
 
 from bot.errors import Outage
-from bot.github.notices import Notices
+from bot.github.notices import ApiWarningTracker
 from bot.github.port import Call, GitHubAnswer
 from bot.github.reader import read_item
-from bot.github.writes.classify import Denied, RetryLater, classify_outcome
+from bot.github.writes.classify import PermanentRefusal, RetryLater, classify_outcome
 from bot.github.writes.task import TimedOutcome
 from bot.vocabulary import Instant
 
@@ -37,12 +37,12 @@ def test_410_for_a_retired_api_version_is_an_outage_and_not_a_deleted_issue(
 @pytest.mark.parametrize("answer", GONE)
 def test_410_unrelated_to_the_api_version_means_the_issue_is_gone(answer: GitHubAnswer) -> None:
     assert read_item(answer) is None
-    assert isinstance(classify_outcome(CALL, TimedOutcome(answer, Instant(0)), 0), Denied)
+    assert isinstance(classify_outcome(CALL, TimedOutcome(answer, Instant(0)), 0), PermanentRefusal)
 
 
 def test_upcoming_api_sunset_is_logged_once_with_its_date() -> None:
     warned: list[str] = []
-    notices = Notices(warned.append)
+    notices = ApiWarningTracker(warned.append)
     for _ in range(3):
         notices.observe_outcome(
             CALL, GitHubAnswer(200, {"sunset": AFTER, "date": "Mon, 01 Jun 2020 00:00:00 GMT"})
@@ -63,7 +63,7 @@ def test_upcoming_api_sunset_is_logged_once_with_its_date() -> None:
 )
 def test_distant_or_undated_api_sunset_logs_no_warning(headers: dict[str, str]) -> None:
     warned: list[str] = []
-    notices = Notices(warned.append)
+    notices = ApiWarningTracker(warned.append)
     notices.observe_outcome(CALL, GitHubAnswer(200, headers))
 
     assert (warned, notices.sunset_notice) == ([], None)

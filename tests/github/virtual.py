@@ -15,12 +15,12 @@ from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.writes.marker import strip_marker
 from bot.github.writes.task import (
     EarlierAttempts,
+    FinalCheckResult,
     GivenUp,
-    Performed,
-    Postponed,
-    Settled,
-    Task,
     TimedOutcome,
+    WritePerformed,
+    WritePostponed,
+    WriteTask,
 )
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.journal import Requested
@@ -100,14 +100,14 @@ class AttemptHistory:
 class ActionEnding:
     """How an action ended: its result, the result of its later recheck if there was one, and its attempts."""
 
-    result: Performed | GivenUp
-    settled: Settled | None
+    result: WritePerformed | GivenUp
+    settled: FinalCheckResult | None
     tries: EarlierAttempts
 
     @property
     def twins_removed(self) -> int:
         """The number of duplicates that the action and its recheck have deleted."""
-        done = self.result.twins_removed if isinstance(self.result, Performed) else 0
+        done = self.result.twins_removed if isinstance(self.result, WritePerformed) else 0
         return done + (self.settled.twins_removed if self.settled else 0)
 
 
@@ -154,9 +154,9 @@ class ActionHarness:
         self.step, self.crashes = 0, crashes
         self.calls.clear()
 
-    def task(self, action: Action, **more: Any) -> Task:
+    def task(self, action: Action, **more: Any) -> WriteTask:
         """Return a task for ``action`` in the test repository. ``more`` sets further fields of the task."""
-        return Task(
+        return WriteTask(
             ActionId("abc123"),
             action,
             REPOSITORY_NAME,
@@ -167,17 +167,19 @@ class ActionHarness:
             **more,
         )
 
-    def do(self, task: Task) -> ActionEnding:
+    def do(self, task: WriteTask) -> ActionEnding:
         """Retry ``task`` until it is done or given up, run its recheck, and wait until no late write can land
         any more.
         """
         life = AttemptHistory(task.tries)
         result: object = None
-        while not isinstance(result, Performed | GivenUp):
+        while not isinstance(result, WritePerformed | GivenUp):
             now = replace(task, tries=life.tries)
             self.now = Instant(max(self.now, compute_earliest_repeat_time(now)))
             result = self._run_attempt_with_recovery(perform_task(now), life)
-        settled = self._run_recheck(task, result, life) if isinstance(result, Performed) else None
+        settled = (
+            self._run_recheck(task, result, life) if isinstance(result, WritePerformed) else None
+        )
         self.now = Instant(self.now + 60_000)
         self.world.advance(self.now)
         return ActionEnding(result, settled, life.tries)
@@ -234,13 +236,15 @@ class ActionHarness:
             for entry in self.world.journal
         )
 
-    def _run_recheck(self, task: Task, done: Performed, history: AttemptHistory) -> Settled | None:
+    def _run_recheck(
+        self, task: WriteTask, done: WritePerformed, history: AttemptHistory
+    ) -> FinalCheckResult | None:
         """Run the recheck that ``done`` asks for until it succeeds. Return None if none is asked for or allowed."""
         if done.settle_at is None or not self.settles:
             return None
         self.now = Instant(max(self.now, done.settle_at))
         result: object = None
-        while not isinstance(result, Settled):
+        while not isinstance(result, FinalCheckResult):
             comment_id = task.comment if done.comment is None else done.comment
             result = self._run_attempt_with_recovery(
                 settle_task(replace(task, tries=history.tries, comment=comment_id)),
@@ -269,7 +273,7 @@ class ActionHarness:
             if not settling:
                 history.record_process_restart(self.now)
             return None
-        if isinstance(result, Postponed):
+        if isinstance(result, WritePostponed):
             if not settling:
                 history.record_failed_attempt(result.uncertain, self.now)
             self.now = Instant(max(self.now, result.retry_at))

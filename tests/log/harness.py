@@ -1,15 +1,15 @@
 """Builds numbered log entries, and commits them to a ledger."""
 
-from bot.log.history import Change, Slot
+from bot.log.history import Change, LogSlot
 from bot.log.ledger import Ledger
 from bot.record.text import Text
 from bot.vocabulary import Index, Instant, Term
 
 
-def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
+def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[LogSlot]:
     """Return log slots with the indexes ``first`` to ``last``, each of which carries ``texts``."""
     return [
-        Slot(
+        LogSlot(
             Index(i), Term(1), "received", f"key {i}", f"{i:04} ".encode() * size, Instant(i), texts
         )
         for i in range(first, last + 1)

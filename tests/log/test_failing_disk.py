@@ -9,7 +9,7 @@ import pytest
 
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.errors import NotCommitted, OutcomeUnknown, Stopped
-from bot.log.history import Change, Slot
+from bot.log.history import Change, LogSlot
 from bot.log.ledger import Ledger
 from bot.log.port import ReplicaRole
 from bot.log.solo import SoloLog
@@ -34,8 +34,8 @@ def broken_checkpoint(operation: str, name: str) -> None:
         raise apsw.IOError("cannot sync")
 
 
-def slot(index: int) -> Slot:
-    return Slot(Index(index), Term(1), "received", str(index), b"payload", Instant(0))
+def slot(index: int) -> LogSlot:
+    return LogSlot(Index(index), Term(1), "received", str(index), b"payload", Instant(0))
 
 
 @pytest.mark.parametrize(

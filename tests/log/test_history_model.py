@@ -8,7 +8,7 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
-from bot.log.history import Change, History, Slot
+from bot.log.history import Change, History, LogSlot
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.record.text import make_salted_text
@@ -31,7 +31,7 @@ class HistoryModel(RuleBasedStateMachine):
 
     def __init__(self) -> None:
         super().__init__()
-        self.slots: list[Slot] = []
+        self.slots: list[LogSlot] = []
         self.committed = 0
         self.history = self.fresh()
 
@@ -43,7 +43,9 @@ class HistoryModel(RuleBasedStateMachine):
         kept = self.slots[: self.committed + keep]
         start, term = len(kept) + 1, Term(len(self.slots))
         new = [
-            Slot(Index(start + nth), term, kind, key, payload, Instant(time), (text(start + nth),))
+            LogSlot(
+                Index(start + nth), term, kind, key, payload, Instant(time), (text(start + nth),)
+            )
             for nth, (kind, key, payload, time) in enumerate(writes)
         ]
         cut = Index(len(kept)) if len(kept) < len(self.slots) else None

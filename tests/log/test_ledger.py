@@ -10,7 +10,7 @@ import pytest
 from bot.errors import Misconfigured
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.errors import OutcomeUnknown, Stopped
-from bot.log.history import Change, Slot, Vote
+from bot.log.history import Change, LogSlot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.record.entry import MAX_ENTRY_BYTES
@@ -212,7 +212,7 @@ def open_erasing_ledger(path: Path, vfs: str | None = None) -> Ledger:
 
 
 def make_erasure_change(index: int) -> Change:
-    gone = Slot(Index(index), Term(1), "erased", "erased", b"", Instant(index))
+    gone = LogSlot(Index(index), Term(1), "erased", "erased", b"", Instant(index))
     return Change(slots=[gone], commit_to=gone.index)
 
 

@@ -11,9 +11,9 @@ import pytest
 from bot.errors import BrokenInvariant
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
 from bot.log.errors import NotCommitted, OutcomeUnknown, Overloaded, Refused, Stopped
-from bot.log.history import Change, History, Slot
+from bot.log.history import Change, History, LogSlot
 from bot.log.memory import MemoryHistory
-from bot.log.port import TERM_STARTED, ConsensusLog, Fence, Guarantees, Receipt, ReplicaRole
+from bot.log.port import TERM_STARTED, ConsensusLog, Fence, LogGuarantees, Receipt, ReplicaRole
 from bot.log.solo import SoloLog
 from bot.log.tail import MAX_CACHE_BYTES
 from bot.log.writer import MAX_PROPOSALS_PER_SYNC
@@ -114,7 +114,7 @@ def test_leadership_claim_commits_uncommitted_entries_of_an_earlier_leader() -> 
         assert solo.get_status().committed == 2
 
     history = MemoryHistory()
-    history.write(Change(slots=[Slot(Index(1), Term(0), "received", "k", b"", Instant(3))]))
+    history.write(Change(slots=[LogSlot(Index(1), Term(0), "received", "k", b"", Instant(3))]))
     run_as_leader(story, history)
 
 
@@ -343,10 +343,10 @@ def test_read_barrier_index_includes_acknowledged_appends() -> None:
 
 
 def test_single_replica_with_in_memory_storage_does_not_guarantee_durability() -> None:
-    async def story(solo: ConsensusLog) -> Guarantees:
+    async def story(solo: ConsensusLog) -> LogGuarantees:
         return solo.guarantees
 
-    assert run_as_leader(story) == Guarantees(False, 1, 0, False)
+    assert run_as_leader(story) == LogGuarantees(False, 1, 0, False)
 
 
 def test_entry_timestamps_come_from_the_injected_clock() -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from bot.lab.demo.power import Disk, plugged_in
-from bot.log.history import Change, Slot
+from bot.log.history import Change, LogSlot
 from bot.log.ledger import Ledger
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record.entry import Entry
@@ -27,7 +27,7 @@ def test_power_loss_may_undo_last_unsynced_commit_but_not_an_erasure_or_membersh
         disk, path = Disk(seed), tmp_path / str(seed)
         with plugged_in(disk) as vfs, Ledger(path, vfs=vfs, erases=erases) as ledger:
             for at in map(Index, (1, 2, 3)):
-                ledger.write(Change(slots=[Slot(at, Term(1), kind, "k", b"", Instant(0))]))
+                ledger.write(Change(slots=[LogSlot(at, Term(1), kind, "k", b"", Instant(0))]))
                 ledger.write(Change(commit_to=at, sync=False))
             disk.go_dark()
         assert disk.survivors is not None

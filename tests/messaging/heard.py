@@ -10,13 +10,13 @@ from bot.api.event_stream import EventStreamEndpoint
 from bot.cli.admin.events import format_event
 from bot.github.port import Call, Outcome
 from bot.messaging.access import RepositoryAccess
-from bot.messaging.events.event import Event
+from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.store import EventStore
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.snapshots import Actor
 from tests.replica.harness import ReplicaHarness
 
@@ -31,16 +31,16 @@ class HarnessGitHub:
         return self.harness._life._port.send(call, self.harness.now)
 
 
-def make_user_grant(harness: ReplicaHarness, login: str) -> Grant:
+def make_user_grant(harness: ReplicaHarness, login: str) -> ApiTokenGrant:
     """Return an access grant that reads as the GitHub user ``login``."""
     user = harness.world.store.user_named(login)
     assert user is not None
-    return Grant(login, user=Actor(user.id, login))
+    return ApiTokenGrant(login, user=Actor(user.id, login))
 
 
 def request_events(
     harness: ReplicaHarness,
-    grant: Grant = OPERATOR_GRANT,
+    grant: ApiTokenGrant = OPERATOR_GRANT,
     query: str = "",
     store: Path | None = None,
 ) -> httpx.Response:
@@ -67,7 +67,7 @@ def request_events(
     return asyncio.run(fetch_response())
 
 
-def parse_events(response: httpx.Response) -> list[Event]:
+def parse_events(response: httpx.Response) -> list[FeedEvent]:
     """Return the events in a response of ``/events``, and assert that the stream ended normally."""
     assert response.text.endswith("event: end\ndata: no more events at present\n\n"), response.text
     lines = response.text.splitlines()
@@ -79,7 +79,7 @@ def parse_events(response: httpx.Response) -> list[Event]:
 
 
 def read_event_lines(
-    harness: ReplicaHarness, grant: Grant = OPERATOR_GRANT, query: str = ""
+    harness: ReplicaHarness, grant: ApiTokenGrant = OPERATOR_GRANT, query: str = ""
 ) -> list[str]:
     """Let the harness finish its pending work, then return the events that ``grant`` may see, as lines of text.
 

@@ -14,7 +14,7 @@ from bot.config.folder import get_operator_token_path
 from bot.errors import Outage
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, NO_MAJORITY_MESSAGE
 from bot.messaging.jsonrpc import MAX_DEADLINE_MS
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.vocabulary import Index
 from tests.cluster.group.bots import BotGroup
 from tests.cluster.meshes import until
@@ -26,16 +26,16 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
 
     The fixture also makes every follower apply entries with a short delay.
     """
-    ledgers, tail = set[object](), Context.tail
+    ledgers, tail = set[object](), WorkerContext.tail
 
-    async def tail_with_delay(self: Context, after: Index) -> AsyncIterator[Any]:
+    async def tail_with_delay(self: WorkerContext, after: Index) -> AsyncIterator[Any]:
         async for run in tail(self, after):
             if self.fence is None:
                 await asyncio.sleep(0.02)
             await until(lambda: self.history not in ledgers)
             yield run
 
-    monkeypatch.setattr(Context, "tail", tail_with_delay)
+    monkeypatch.setattr(WorkerContext, "tail", tail_with_delay)
     monkeypatch.setattr("bot.cluster.group.member.CATCH_UP_TIMEOUT_SECONDS", MAX_DEADLINE_MS)
     monkeypatch.setattr("bot.cluster.group.member.REPORT_INTERVAL_SECONDS", 0.04)
     return ledgers

@@ -7,18 +7,18 @@ from typing import Any
 import pytest
 
 from bot.errors import Misconfigured
-from bot.messaging.bus.queue import Job, JobQueue, JobState, QueueLimits
+from bot.messaging.bus.queue import JobQueue, JobState, QueuedJob, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jobs.board import InProcessJobSource, JobBoard
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import (
-    Assignment,
+    JobAssignment,
     JobPerformer,
+    JobStage,
     JobWorker,
     ProgressCallback,
     Report,
-    Stage,
 )
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.vocabulary import Duration, Instant
@@ -41,7 +41,9 @@ class QueueHarness:
         self.dispatcher = JobDispatcher(
             JobQueue(self.bus, "q", lambda: Instant(self.now), TERMS), ReplicaGroup()
         )
-        self.done = asyncio.create_task(self.dispatcher.submit_and_wait(Job("a", "key"), self))
+        self.done = asyncio.create_task(
+            self.dispatcher.submit_and_wait(QueuedJob("a", "key"), self)
+        )
         self.tasks.append(self.done)
 
     async def build_input(self, *, remote: bool) -> Any:
@@ -60,12 +62,12 @@ class QueueHarness:
         self.tasks.append(asyncio.create_task(JobWorker("w", source, perform).run()))
         return self.tasks[-1]
 
-    async def claim(self) -> Assignment:
+    async def claim(self) -> JobAssignment:
         assignment = await self.dispatcher.claim(WorkerInfo("w"), 3_600)
         assert assignment is not None
         return assignment
 
-    async def job(self, wanted: Callable[[Job], bool]) -> Job:
+    async def job(self, wanted: Callable[[QueuedJob], bool]) -> QueuedJob:
         while not (found := [*filter(wanted, await self.dispatcher.list_jobs())]):  # noqa: ASYNC110
             await asyncio.sleep(0.001)
         return found[0]
@@ -92,9 +94,9 @@ async def test_next_worker_resumes_from_reported_progress_after_a_lease_expires(
     assert await harness.dispatcher.handle_report(Report(first.lease, output="half"))
     harness.now += TERMS.lease
     second = await harness.claim()
-    await harness.dispatcher.handle_report(Report(first.lease, Stage.DONE, "late"))
+    await harness.dispatcher.handle_report(Report(first.lease, JobStage.DONE, "late"))
     for _ in range(2):
-        await harness.dispatcher.handle_report(Report(second.lease, Stage.DONE, "rest"))
+        await harness.dispatcher.handle_report(Report(second.lease, JobStage.DONE, "rest"))
     await harness.done
 
     assert (second.input, harness.taken) == (["half"], ["half", "rest"])
@@ -112,7 +114,7 @@ async def test_worker_renews_the_lease_of_a_long_job_and_releases_the_job_when_s
     worker.cancel()
     await asyncio.wait({worker})
 
-    assert await harness.dispatcher.list_jobs() == [Job("a", "key")]
+    assert await harness.dispatcher.list_jobs() == [QueuedJob("a", "key")]
 
 
 async def test_dead_letter_job_stays_dead_across_a_bot_restart_until_retried(
@@ -187,7 +189,7 @@ async def test_misconfigured_worker_exits_without_using_up_a_job_attempt(
 
     with pytest.raises(Misconfigured):
         await harness.work(unfit)
-    assert await harness.dispatcher.list_jobs() == [Job("a", "key")]
+    assert await harness.dispatcher.list_jobs() == [QueuedJob("a", "key")]
 
 
 @pytest.mark.parametrize("kept", [True, False])

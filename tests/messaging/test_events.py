@@ -10,7 +10,7 @@ from bot.errors import Outage
 from bot.github.port import NoAnswer
 from bot.lab.sandbox import acts
 from bot.messaging.access import ROLE_CACHE_TTL_MS, RepositoryAccess
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.vocabulary import Visibility
 from tests.messaging.harness import close_issue, make_harness_with_bodies
 from tests.messaging.heard import (
@@ -104,7 +104,8 @@ def test_draft_approved_event_names_the_approver() -> None:
 def test_blocked_and_free_events_depend_only_on_items_visible_to_the_reader() -> None:
     harness, query = make_harness_with_private_blocker(), "type=blocked,free,plan.progressed"
     public, private = (
-        Grant("r", repository=harness.id(reference).repo) for reference in ("WAZAA#29", "Vault#7")
+        ApiTokenGrant("r", repository=harness.id(reference).repo)
+        for reference in ("WAZAA#29", "Vault#7")
     )
 
     for grant in (make_user_grant(harness, "rita"), public):

@@ -16,11 +16,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import UserMistake
-from bot.features.claims.paths import Paths, PathsReported, digest_path
+from bot.features.claims.paths import ClaimPaths, PathsReported, digest_path
 from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
 from bot.features.claims.tools.arguments import Ask
 from bot.frozen import replace
-from bot.messaging.events.event import Event, list_event_types
+from bot.messaging.events.event import FeedEvent, list_event_types
 from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
@@ -33,7 +33,7 @@ GOLDEN = Path(__file__).with_name("golden")
 
 
 @cache
-def build_example_events() -> list[Event]:
+def build_example_events() -> list[FeedEvent]:
     """Return one example event of each type: the last that a scripted scenario emits.
 
     Ids, times and indexes depend on the whole replica, so they are replaced with fixed values.
@@ -64,7 +64,7 @@ def build_example_events() -> list[Event]:
     harness.say("anna", other, "/ecos claim")
     harness.wait(60_000)
     for item, claim in sorted(CLAIMS.of(harness.state).items()):
-        paths = Paths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
+        paths = ClaimPaths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
         harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
     last = {
@@ -77,7 +77,7 @@ def build_example_events() -> list[Event]:
     ]
 
 
-def _events_of_a_repair() -> list[Event]:
+def _events_of_a_repair() -> list[FeedEvent]:
     shift = RepairHarness()
     shift.deliver()
     shift.fail()

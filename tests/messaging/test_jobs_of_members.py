@@ -15,7 +15,7 @@ from bot.cluster.mesh.mesh import Mesh
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.messaging.bus.queue import Job, JobQueue, QueueLimits
+from bot.messaging.bus.queue import JobQueue, QueuedJob, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jobs.board import InProcessJobSource, JobBoard, Take
@@ -24,7 +24,7 @@ from bot.messaging.jobs.pages import _PageJobHandler
 from bot.messaging.jobs.worker import JOBS_PER_QUEUE, JobWorker
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, ReplicaId
 from tests.cli.living import STORY, WAZAA, LiveSandbox, open_live_sandbox
@@ -87,7 +87,7 @@ class Team:
 
     def want(self, seat: Seat, *keys: str) -> None:
         self.tasks += (
-            asyncio.create_task(seat.dispatcher.submit_and_wait(Job(key, key), self))
+            asyncio.create_task(seat.dispatcher.submit_and_wait(QueuedJob(key, key), self))
             for key in keys
         )
 
@@ -124,18 +124,18 @@ async def test_unreadable_peer_messages_from_another_version_are_logged_only_onc
     team: Team,
 ) -> None:
     a, b, _ = team.seats()
-    heard = list[Job]()
-    b.group.register_broadcast("news", Job, heard.append)
-    tell = a.group.register_broadcast("news", Job, lambda _: None)
+    heard = list[QueuedJob]()
+    b.group.register_broadcast("news", QueuedJob, heard.append)
+    tell = a.group.register_broadcast("news", QueuedJob, lambda _: None)
     with capture_logs() as logs:
         for _unreadable in range(2):
             a.peers.send_message(b.peers.me.replica, "news", b"{}")
-        tell(Job("key", "payload"))
+        tell(QueuedJob("key", "payload"))
         await until(lambda: heard)
     assert [record["member"] for record in logs if "another version" in record["event"]] == ["a"]
 
 
-async def test_jobs_are_assigned_by_repository_name_then_load_and_reassigned_when_a_member_dies(
+async def test_jobs_go_to_the_member_named_like_the_repository_else_the_least_busy_and_move_when_it_dies(
     team: Team,
 ) -> None:
     a, b, c = team.seats()
@@ -220,5 +220,5 @@ async def test_followers_run_import_and_crew_jobs_and_forward_job_requests_to_th
             group.deliver_to("b")
             await group.settled()
             assert [draft.engine for draft in OPEN_DRAFTS.of(group.up["b"].bot.state).values()] == [
-                DraftEngine.CREW
+                DraftAuthorKind.CREW
             ]

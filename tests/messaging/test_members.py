@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from bot.api.arguments import Arguments, Named, TokenRow
+from bot.api.arguments import Arguments, NameArguments, TokenRow
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import create_http_client
 from bot.config.messaging import EVENTS_TOPIC
@@ -22,7 +22,7 @@ from bot.features.claims.tools.arguments import AgentRow
 from bot.messaging.group import NO_MAJORITY_MESSAGE
 from bot.messaging.jsonrpc import UNAVAILABLE, Nothing
 from bot.operations import ADD_TOKEN, REVOKE_TOKEN, TOOLS
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox
 from tests.cluster.group.bots import open_bot_group
@@ -48,9 +48,9 @@ async def test_legacy_tokens_file_is_imported_only_once_across_restarts(tmp_path
         async with run_bot_in_sandbox(life) as run:
             assert await fetch_events(BotAddress(run.url, "ecos_old")) == []
             await run.bot.messaging.tokens.revoke("old")
-            await run.bot.messaging.tokens.add(Grant("new"))
+            await run.bot.messaging.tokens.add(ApiTokenGrant("new"))
         async with run_bot_in_sandbox(life) as run:
-            assert run.bot.messaging.tokens.list_grants() == [Grant("new")]
+            assert run.bot.messaging.tokens.list_grants() == [ApiTokenGrant("new")]
             assert len(run.bot.ledger.find_entries_by_key("tokens")) == 3
 
 
@@ -72,7 +72,7 @@ async def test_token_changes_apply_on_all_members_and_a_member_without_quorum_re
 
         agent = get_member_address(group, "c", won.token)
         async with create_http_client(agent) as web, web.stream("GET", "events") as stream:
-            await call_operation(a, REVOKE_TOKEN, Named("x"))
+            await call_operation(a, REVOKE_TOKEN, NameArguments("x"))
             with pytest.raises(Misconfigured, match="revoked"):
                 await call_agent_tool(agent, tools.Ready())
             assert b"event: interrupted" in await stream.aread() or stream.status_code == 503
@@ -159,7 +159,7 @@ async def test_lagging_new_leader_resumes_publishing_to_redis_without_gaps_or_du
             held.clear()
             await claiming
             await claim("c", "WAZAA#29")
-            await call_operation(get_member_address(group, "a"), REVOKE_TOKEN, Named("r"))
+            await call_operation(get_member_address(group, "a"), REVOKE_TOKEN, NameArguments("r"))
             assert redis_server.call("KEYS", f"*{EVENTS_TOPIC}:r*") == []
 
 

@@ -20,15 +20,15 @@ from bot.record.inbound import (
     ItemDeleted,
     ItemSnapshot,
     ItemWritten,
-    OperatorSpoke,
     RepositoryChange,
     RepositoryChanged,
     RepositorySnapshot,
     Source,
+    TerminalCommandSubmitted,
 )
-from bot.record.observed import AppSeen, Observed, PermissionSeen
+from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
 from bot.record.payload import Decided, PolicyAdopted, Received
-from bot.record.policy import Policy, RelationWords
+from bot.record.policy import CustomRelationPhrase, Policy
 from bot.record.text import make_salted_text
 from bot.state import keys
 from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
@@ -53,7 +53,7 @@ from tests.state.logs import START, LogBuilder
 
 ANNA, BOB = Actor(UserId(1), "anna"), Actor(UserId(2), "bob")
 OWNER = Actor(UserId(7), "gerivdb")
-APP = AppSeen("ecos", UserId(99), "github.com")
+APP = AppIdentitySeen("ecos", UserId(99), "github.com")
 HERE = InstallationId(5)
 WAZAA = RepositorySnapshot(RepoId(1), RepoName("gerivdb", "WAZAA"), OWNER.id, Visibility.PUBLIC)
 FLUENCE = RepositorySnapshot(RepoId(2), RepoName("gerivdb", "FLUENCE"), OWNER.id, Visibility.PUBLIC)
@@ -62,7 +62,7 @@ ITEMS = tuple(IssueId(repo.id, number) for repo in (WAZAA, FLUENCE) for number i
 REPOSITORIES = {WAZAA.id: WAZAA, FLUENCE.id: FLUENCE}
 POLICY = Policy(
     masters=(IssueRef(WAZAA.name, 1),),
-    words=(RelationWords("waits for", Relation.DEPENDS_ON),),
+    words=(CustomRelationPhrase("waits for", Relation.DEPENDS_ON),),
     blocked_label="blocked",
     adopted=(OWNER.login,),
 )
@@ -97,7 +97,7 @@ class Decider(LogBuilder):
         """Run the rules on ``inbound`` and the current state, and return the decision without appending it to
         the log.
         """
-        observed = Observed(self.state.recorded_at, APP, rights)
+        observed = DecisionObservations(self.state.recorded_at, APP, rights)
         inbound_item = get_ordering_item(inbound)
         slice_keys = (
             *ALWAYS_READ_KEYS,
@@ -206,7 +206,7 @@ class Decider(LogBuilder):
 
     def type_on_terminal(self, *words: str) -> None:
         """Deliver a command that the operator typed on the terminal."""
-        self.receive_and_decide(OperatorSpoke("root", words))
+        self.receive_and_decide(TerminalCommandSubmitted("root", words))
 
     def list_permissions_seen(self, item: IssueId) -> tuple[PermissionSeen, ...]:
         """Return the permissions in the repository of ``item``: triage for Anna, and read for Bob."""

@@ -7,9 +7,15 @@ from types import FrameType
 from typing import Any
 
 from bot.record.action import Action
-from bot.record.fact import Fact, Imported, InstallationObserved, ItemObserved, RepositoryObserved
+from bot.record.fact import (
+    Fact,
+    InstallationObserved,
+    ItemObserved,
+    RepositoryImportCompleted,
+    RepositoryObserved,
+)
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.payload import PolicyAdopted
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Permission, Relation, TextId
@@ -57,7 +63,7 @@ def build_log_with_outbox(*actions: Action) -> LogBuilder:
     log.record_decision(
         InstallationObserved(HERE, OWNER.id, OWNER.login), RepositoryObserved(WAZAA, HERE)
     )
-    log.record_decision(Imported(WAZAA.id, log.state.imports[WAZAA.id]))
+    log.record_decision(RepositoryImportCompleted(WAZAA.id, log.state.imports[WAZAA.id]))
     waiting = sorted({action.item for action in actions})
     log.record_decision(*(fact for item in waiting for fact in blocked(item)), do=actions)
     return log
@@ -69,5 +75,5 @@ def blocked(item: IssueId) -> tuple[Fact, ...]:
         chore, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, OWNER, START, START
     )
     by = Provenance(OWNER.id, OWNER.login, Permission.ADMIN)
-    link = LinkDeclared(Link(item, Relation.DEPENDS_ON, chore), None, by)
+    link = LinkAddedByCommand(Link(item, Relation.DEPENDS_ON, chore), None, by)
     return ItemObserved(replace(seen, id=item)), ItemObserved(seen), link

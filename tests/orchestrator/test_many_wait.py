@@ -17,14 +17,14 @@ from bot.log.memory import MemoryHistory
 from bot.log.port import Fence, Receipt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say import replies
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.record import codec
-from bot.record.action import BLOCKED_LABEL, Action, React, Reaction, Refresh, Reply
+from bot.record.action import BLOCKED_LABEL, Action, React, Reaction, RefreshItemAspect, Reply
 from bot.record.entry import CommittedEntry, Entry, Proposal
 from bot.record.fact import InstallationObserved
 from bot.record.inbound import ItemDeleted, Source
@@ -70,7 +70,7 @@ class Replica:
         with self._events.running():
             self._runs: asyncio.Queue[tuple[CommittedEntry, ...]] = asyncio.Queue()
             ports = Ports(lambda: self._now, MemoryHistory(), self, self, warn=lambda _: None)
-            context = Context(ports, Pacer(), "https://github.com", Limits())
+            context = WorkerContext(ports, Pacer(), "https://github.com", ReplicaLimits())
             around = GatherDependencies(lambda: context.state, lambda: b"salt", "github.com")
             inbox = WebhookInbox(
                 1, lambda *_: True, lambda _: False, lambda *_: asyncio.sleep(0, 202)
@@ -177,8 +177,8 @@ def decided(replica: Replica) -> list[Proposal]:
 ACTIONS: dict[str, Callable[[IssueId], Action]] = {
     "reply": lambda item: Reply(item, (HelpShown(),)),
     "react": lambda item: React(item, None, Reaction.EYES),
-    "links": lambda item: Refresh(item, ROLL_UP_ASPECT),
-    "label": lambda item: Refresh(item, BLOCKED_LABEL),
+    "links": lambda item: RefreshItemAspect(item, ROLL_UP_ASPECT),
+    "label": lambda item: RefreshItemAspect(item, BLOCKED_LABEL),
 }
 
 

@@ -8,7 +8,7 @@ from typing import Any
 from bot.features.branches.closing import CloseMerged
 from bot.features.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
-from bot.features.ci.rerun import Rerun
+from bot.features.ci.rerun import RerunFailedJobs
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.ending import EndQuestion
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
@@ -17,8 +17,8 @@ from bot.features.config_files.check import ConfigCheckPlan
 from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
 from bot.features.drafts.proposal_closing import CloseProposal
 from bot.features.drafts.section import SectionWritePlan
-from bot.features.folding.write import Minimize
-from bot.features.native.facts import Mirror
+from bot.features.folding.write import MinimizeComment
+from bot.features.native.facts import MirrorLink
 from bot.features.plan_files.rules import FilePlan
 from bot.features.plan_lines.facts import EditLines
 from bot.features.rollup.comment import ROLL_UP_ASPECT
@@ -32,7 +32,7 @@ from bot.github.writes.label import Label
 from bot.github.writes.marker import strip_marker
 from bot.github.writes.new_issue import NewIssue
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.task import Performed, Task
+from bot.github.writes.task import WritePerformed, WriteTask
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
@@ -42,14 +42,14 @@ from bot.record.action import (
     Action,
     ActionKind,
     Aspect,
-    CleanUp,
+    CleanUpAfterTransfer,
     React,
     Reaction,
-    Refresh,
+    RefreshItemAspect,
     Reply,
     Restore,
     Unreact,
-    Withdraw,
+    WithdrawOwnComment,
 )
 from bot.record.detail import CheckKept
 from bot.record.draft import DraftPurpose
@@ -58,7 +58,7 @@ from bot.record.leaving import DeleteReplies
 from bot.record.link import Link
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.text.section import hash_section_content, set_section
 from bot.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Relation, TextId
 from tests.github.virtual import REPOSITORY_NAME, START, TOKEN, ActionHarness
@@ -77,26 +77,26 @@ class Case:
 
     kind: ActionKind
     write: str
-    task: Callable[[ActionHarness], Task]
+    task: Callable[[ActionHarness], WriteTask]
     shown: Callable[[ActionHarness], object]
     wanted: object
     anew: bool = False
 
 
-def a_reply(stage: ActionHarness) -> Task:
+def a_reply(stage: ActionHarness) -> WriteTask:
     return stage.task(Reply(stage.item, (HelpShown(),)), text=TEXT)
 
 
-def a_reaction(stage: ActionHarness) -> Task:
+def a_reaction(stage: ActionHarness) -> WriteTask:
     return stage.task(React(stage.item, None, Reaction.EYES))
 
 
-def a_reaction_to_a_comment(stage: ActionHarness) -> Task:
+def a_reaction_to_a_comment(stage: ActionHarness) -> WriteTask:
     said = stage.world.act(Comment("anna", REPOSITORY_NAME, 29, "/ecos help"), stage.now)
     return stage.task(React(stage.item, CommentId(said.id), Reaction.ROCKET))
 
 
-def a_reaction_taken_back(stage: ActionHarness) -> Task:
+def a_reaction_taken_back(stage: ActionHarness) -> WriteTask:
     stage.do(a_reaction(stage))
     return stage.task(Unreact(stage.item, None, Reaction.EYES))
 
@@ -106,24 +106,24 @@ def reactions_to_the_comment(stage: ActionHarness) -> list[str]:
     return stage.reactions(said)
 
 
-def a_withdrawal(stage: ActionHarness) -> Task:
+def a_withdrawal(stage: ActionHarness) -> WriteTask:
     done = stage.do(a_reply(stage)).result
-    assert isinstance(done, Performed)
+    assert isinstance(done, WritePerformed)
     assert done.comment
-    return stage.task(Withdraw(stage.item, done.comment))
+    return stage.task(WithdrawOwnComment(stage.item, done.comment))
 
 
-def an_outdated_reply(stage: ActionHarness) -> Task:
+def an_outdated_reply(stage: ActionHarness) -> WriteTask:
     stage.do(a_reply(stage))
     (reply,) = (
         comment
         for comment in stage.world.store.comments_on(stage.item)
         if comment.author == stage.me
     )
-    return stage.task(Minimize(stage.item, reply.id))
+    return stage.task(MinimizeComment(stage.item, reply.id))
 
 
-def a_rerun(stage: ActionHarness) -> Task:
+def a_rerun(stage: ActionHarness) -> WriteTask:
     run = stage.world.act(
         acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started"), stage.now
     )
@@ -131,7 +131,7 @@ def a_rerun(stage: ActionHarness) -> Task:
     token = store.tokens[TOKEN]
     token = replace(token, permissions={**token.permissions, "actions": "write"})
     stage.world.store = replace(store, tokens=store.tokens.set(TOKEN, token))
-    return stage.task(Rerun(stage.item, run.id, 1))
+    return stage.task(RerunFailedJobs(stage.item, run.id, 1))
 
 
 def count_attempts(stage: ActionHarness) -> list[int]:
@@ -145,73 +145,75 @@ def shown_and_folded(stage: ActionHarness) -> list[tuple[str, bool]]:
     ]
 
 
-def brought_along(stage: ActionHarness) -> Task:
+def brought_along(stage: ActionHarness) -> WriteTask:
     """What ecos wrote before the issue was moved: a reply, a roll-up, and a section among a person's words."""
     stage.do(a_reply(stage))
     older_links(stage)
     written(stage, sectioned(OLDER))
-    return stage.task(CleanUp(stage.item, until=stage.now, replies=True))
+    return stage.task(CleanUpAfterTransfer(stage.item, until=stage.now, replies=True))
 
 
-def a_closed_proposal(stage: ActionHarness) -> Task:
+def a_closed_proposal(stage: ActionHarness) -> WriteTask:
     stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
     action = CloseProposal(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
     return stage.task(action, text="Approved.")
 
 
-def an_ended_question(stage: ActionHarness) -> Task:
+def an_ended_question(stage: ActionHarness) -> WriteTask:
     asked = stage.do(replace(a_reply(stage), text="Ada asks:\n\n> Why?\n\nSay `/ecos release`."))
     return stage.task(EndQuestion(stage.item, asked.result.comment, "anna"), text="Ended.")
 
 
-def replies_deleted(stage: ActionHarness) -> Task:
+def replies_deleted(stage: ActionHarness) -> WriteTask:
     stage.do(written := a_reply(stage))
     return stage.task(DeleteReplies(stage.item, ((written.id, marker.hash_text(TEXT)),)))
 
 
-def links(stage: ActionHarness, **more: Any) -> Task:
-    return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **more)
+def links(stage: ActionHarness, **more: Any) -> WriteTask:
+    return stage.task(RefreshItemAspect(stage.item, ROLL_UP_ASPECT), **more)
 
 
 def older_links(stage: ActionHarness) -> CommentId:
     done = stage.do(links(stage, text=OLDER)).result
-    assert isinstance(done, Performed)
+    assert isinstance(done, WritePerformed)
     assert done.comment
     return done.comment
 
 
-def label(stage: ActionHarness, present: bool) -> Task:
-    return stage.task(Refresh(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present)
+def label(stage: ActionHarness, present: bool) -> WriteTask:
+    return stage.task(
+        RefreshItemAspect(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present
+    )
 
 
-def label_off(stage: ActionHarness) -> Task:
+def label_off(stage: ActionHarness) -> WriteTask:
     stage.do(label(stage, present=True))
     return label(stage, present=False)
 
 
-def planned(stage: ActionHarness, action: Action, method: str, path: str, **body: Any) -> Task:
+def planned(stage: ActionHarness, action: Action, method: str, path: str, **body: Any) -> WriteTask:
     task = stage.task(action)
     return replace(
         task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body)
     )
 
 
-def a_discovery(stage: ActionHarness) -> Task:
-    action = FileIssue(stage.item, Holder("ada"), TextId(""), None)
+def a_discovery(stage: ActionHarness) -> WriteTask:
+    action = FileIssue(stage.item, ClaimHolder("ada"), TextId(""), None)
     return stage.task(action, plan=NewIssue("New"), text=TEXT)
 
 
-def a_part(stage: ActionHarness) -> Task:
+def a_part(stage: ActionHarness) -> WriteTask:
     action = FilePart(stage.item, DraftId("1f0c7a2e"), "N1", stage.item.repo)
     return stage.task(action, plan=NewIssue("New", ("skill:rust",)), text=TEXT)
 
 
-def a_master_issue_of_a_file(stage: ActionHarness) -> Task:
+def a_master_issue_of_a_file(stage: ActionHarness) -> WriteTask:
     action = FilePlan(stage.item, TextId(""), TextId(""))
     return stage.task(action, plan=NewIssue("New"), text=TEXT)
 
 
-def an_undone_part(stage: ActionHarness) -> Task:
+def an_undone_part(stage: ActionHarness) -> WriteTask:
     stage.do(a_part(stage))
     (new,) = (issue for issue in stage.world.store.issues.values() if issue.title == "New")
     action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
@@ -224,16 +226,16 @@ def new_issues(stage: ActionHarness) -> int:
     return sum(issue.open and issue.title == "New" for issue in stage.world.store.issues.values())
 
 
-def related(stage: ActionHarness, relation: Relation, present: bool = True) -> Task:
+def related(stage: ActionHarness, relation: Relation, present: bool = True) -> WriteTask:
     """The plan is to be a part of, or to depend on, another issue."""
     if stage.other is None:
         made = stage.world.act(OpenIssue("anna", REPOSITORY_NAME, "Another"), stage.now)
         stage.other = IssueId(stage.item.repo, made.number or 0)
     link = Link(stage.item, relation, stage.other)
-    return stage.task(Mirror(link), other=REPOSITORY_NAME, present=present)
+    return stage.task(MirrorLink(link), other=REPOSITORY_NAME, present=present)
 
 
-def unrelated(stage: ActionHarness, relation: Relation) -> Task:
+def unrelated(stage: ActionHarness, relation: Relation) -> WriteTask:
     stage.do(related(stage, relation))
     return related(stage, relation, present=False)
 
@@ -243,18 +245,18 @@ def relations(stage: ActionHarness) -> int:
     return (stage.item in known.parents) + len(known.blocked_by(stage.item))
 
 
-def pinned_links(stage: ActionHarness) -> Task:
+def pinned_links(stage: ActionHarness) -> WriteTask:
     return links(stage, text=TEXT, plan=PinPlan(True))
 
 
-def links_pinned_late(stage: ActionHarness) -> Task:
+def links_pinned_late(stage: ActionHarness) -> WriteTask:
     """They stood before anybody pinned them, as a proposal did."""
     return links(stage, text=TEXT, comment=older_links(stage), plan=PinPlan(True))
 
 
-def pinned_links_anew(stage: ActionHarness) -> Task:
+def pinned_links_anew(stage: ActionHarness) -> WriteTask:
     done = stage.do(links(stage, text=OLDER, plan=PinPlan(True))).result
-    assert isinstance(done, Performed)
+    assert isinstance(done, WritePerformed)
     plan = PinPlan(True, PinEnd.PINNED)
     return links(stage, text=TEXT, comment=done.comment, plan=plan, anew=True)
 
@@ -265,7 +267,7 @@ def shown_and_pinned(stage: ActionHarness) -> list[tuple[str, bool]]:
     return [(strip_marker(comment.body), comment.pin is not None) for comment in own]
 
 
-def forgotten_links(stage: ActionHarness) -> Task:
+def forgotten_links(stage: ActionHarness) -> WriteTask:
     older_links(stage)
     return links(stage, text=TEXT)
 
@@ -274,26 +276,26 @@ def written(stage: ActionHarness, body: str) -> None:
     stage.world.act(EditIssue("anna", REPOSITORY_NAME, 29, body=body), stage.now)
 
 
-def section(stage: ActionHarness, text: str | None = TEXT, **more: Any) -> Task:
+def section(stage: ActionHarness, text: str | None = TEXT, **more: Any) -> WriteTask:
     """The plan has a body, and a person's last word in it."""
     if not body(stage):
         written(stage, PLAN)
     return stage.task(
-        Refresh(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more)
+        RefreshItemAspect(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more)
     )
 
 
-def other_section(stage: ActionHarness, text: str | None = TEXT) -> Task:
+def other_section(stage: ActionHarness, text: str | None = TEXT) -> WriteTask:
     written(stage, sectioned(OLDER))
     return section(stage, text, wrote=hash_section_content(OLDER))
 
 
-def second_section(aspect: Aspect, stage: ActionHarness) -> Task:
+def second_section(aspect: Aspect, stage: ActionHarness) -> WriteTask:
     written(stage, sectioned(OLDER))
-    return stage.task(Refresh(stage.item, aspect), text=TEXT, plan=SectionWritePlan())
+    return stage.task(RefreshItemAspect(stage.item, aspect), text=TEXT, plan=SectionWritePlan())
 
 
-def edited_section(stage: ActionHarness) -> Task:
+def edited_section(stage: ActionHarness) -> WriteTask:
     written(stage, sectioned(OLDER).replace("were", "should be"))
     return section(stage, wrote=hash_section_content(OLDER), by_hand=True)
 
@@ -306,30 +308,30 @@ def body(stage: ActionHarness) -> str | None:
     return stage.world.store.issues[stage.item].body
 
 
-def a_lost_edit(stage: ActionHarness) -> Task:
+def a_lost_edit(stage: ActionHarness) -> WriteTask:
     """Words that our section's write has replaced."""
     written(stage, sectioned(TEXT))
     return restoring(stage)
 
 
-def another_lost_edit(stage: ActionHarness) -> Task:
+def another_lost_edit(stage: ActionHarness) -> WriteTask:
     """Words that our putting back of others has replaced."""
     written(stage, sectioned(TEXT))
     return restoring(stage, crossed=True)
 
 
-def restoring(stage: ActionHarness, crossed: bool = False) -> Task:
+def restoring(stage: ActionHarness, crossed: bool = False) -> WriteTask:
     action = Restore(stage.item, TextId("new"), TextId("old"), crossed)
     return stage.task(action, text=CROSSED, restored=NEWER_PLAN, over=PLAN)
 
 
-def edited_lines(stage: ActionHarness, found: str = PLAN) -> Task:
+def edited_lines(stage: ActionHarness, found: str = PLAN) -> WriteTask:
     written(stage, set_section(found, LINK_THEORY_ASPECT, TEXT))
     action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
     return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
 
 
-def an_edit_that_crossed(stage: ActionHarness) -> Task:
+def an_edit_that_crossed(stage: ActionHarness) -> WriteTask:
     written(stage, "Other words again.")
     return restoring(stage)
 
@@ -346,29 +348,29 @@ def pull(stage: ActionHarness) -> Issue:
     return stage.world.store.issues[IssueId(stage.item.repo, number or 0)]
 
 
-def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> Task:
+def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> WriteTask:
     pull_request = pull(stage)
     assert pull_request.branch is not None
     run = CheckRun("ecos", pull_request.branch.head, Conclusion.FAILURE, TEXT, "Why.", **more)
-    return stage.task(Refresh(pull_request.at, aspect), plan=run)
+    return stage.task(RefreshItemAspect(pull_request.at, aspect), plan=run)
 
 
-def another_check(stage: ActionHarness) -> Task:
+def another_check(stage: ActionHarness) -> WriteTask:
     """The same run says something else."""
     before = a_check(stage)
     done = stage.do(before).result
-    assert isinstance(done, Performed)
+    assert isinstance(done, WritePerformed)
     assert isinstance(before.plan, CheckRun)
     run = replace(before.plan, summary="Still.", known=done.details.get(CheckKept))
     return stage.task(before.action, plan=run)
 
 
-def a_configuration_check(stage: ActionHarness) -> Task:
+def a_configuration_check(stage: ActionHarness) -> WriteTask:
     pull_request = pull(stage)
     assert pull_request.branch is not None
     taken: dict[FileKind, tuple[Alias, ...]] = {FileKind.REPOSITORY: ()}
     plan = ConfigCheckPlan(pull_request.branch.head, Language.ENGLISH, taken, None, None)
-    return stage.task(Refresh(pull_request.at, CONFIGURATION_CHECK), plan=plan)
+    return stage.task(RefreshItemAspect(pull_request.at, CONFIGURATION_CHECK), plan=plan)
 
 
 def newest_check(stage: ActionHarness) -> object:
@@ -376,8 +378,12 @@ def newest_check(stage: ActionHarness) -> object:
     return newest.conclusion, len(newest.output.annotations)
 
 
-LINKS, BLOCKED = (Refresh, ROLL_UP_ASPECT), (Refresh, BLOCKED_LABEL)
-MIRROR, SECTION, RESTORE = (Mirror, None), (Refresh, LINK_THEORY_ASPECT), (Restore, None)
+LINKS, BLOCKED = (RefreshItemAspect, ROLL_UP_ASPECT), (RefreshItemAspect, BLOCKED_LABEL)
+MIRROR, SECTION, RESTORE = (
+    (MirrorLink, None),
+    (RefreshItemAspect, LINK_THEORY_ASPECT),
+    (Restore, None),
+)
 CASES = {
     "a reply": Case((Reply, None), "POST", a_reply, ActionHarness.comments, [TEXT]),
     "a reaction": Case((React, None), "POST", a_reaction, ActionHarness.reactions, ["eyes"]),
@@ -387,10 +393,12 @@ CASES = {
     "a reaction taken back": Case(
         (Unreact, None), "DELETE", a_reaction_taken_back, ActionHarness.reactions, []
     ),
-    "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, ActionHarness.comments, []),
-    "a re-run": Case((Rerun, None), "POST", a_rerun, count_attempts, [2]),
+    "a withdrawal": Case(
+        (WithdrawOwnComment, None), "DELETE", a_withdrawal, ActionHarness.comments, []
+    ),
+    "a re-run": Case((RerunFailedJobs, None), "POST", a_rerun, count_attempts, [2]),
     "a folded reply": Case(
-        (Minimize, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
+        (MinimizeComment, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
     ),
     "a closed proposal": Case(
         (CloseProposal, None),
@@ -409,9 +417,11 @@ CASES = {
     "no replies": Case(
         (DeleteReplies, None), "DELETE", replies_deleted, ActionHarness.comments, []
     ),
-    "old comments": Case((CleanUp, None), "DELETE", brought_along, restored, (PLAN, []), anew=True),
+    "old comments": Case(
+        (CleanUpAfterTransfer, None), "DELETE", brought_along, restored, (PLAN, []), anew=True
+    ),
     "an old section": Case(
-        (CleanUp, None), "PATCH", brought_along, restored, (PLAN, []), anew=True
+        (CleanUpAfterTransfer, None), "PATCH", brought_along, restored, (PLAN, []), anew=True
     ),
     "new links": Case(LINKS, "POST", lambda s: links(s, text=TEXT), ActionHarness.comments, [TEXT]),
     "other links": Case(
@@ -432,9 +442,9 @@ CASES = {
         LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), ActionHarness.comments, []
     ),
     "the comment of a run": Case(
-        (Refresh, RUN_COMMENT),
+        (RefreshItemAspect, RUN_COMMENT),
         "POST",
-        lambda s: s.task(Refresh(s.item, RUN_COMMENT), text=TEXT),
+        lambda s: s.task(RefreshItemAspect(s.item, RUN_COMMENT), text=TEXT),
         ActionHarness.comments,
         [TEXT],
     ),
@@ -443,9 +453,11 @@ CASES = {
     ),
     "no label": Case(BLOCKED, "DELETE", label_off, ActionHarness.labels, []),
     "the label of a claim": Case(
-        (Refresh, CLAIM_LABEL_ASPECT),
+        (RefreshItemAspect, CLAIM_LABEL_ASPECT),
         "POST",
-        lambda s: s.task(Refresh(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True),
+        lambda s: s.task(
+            RefreshItemAspect(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True
+        ),
         ActionHarness.labels,
         [LABEL],
     ),
@@ -488,7 +500,7 @@ CASES = {
     "a section approved anew": Case(SECTION, "PATCH", edited_section, body, sectioned(TEXT)),
     **{
         f"a second section, {aspect}": Case(
-            (Refresh, aspect),
+            (RefreshItemAspect, aspect),
             "PATCH",
             partial(second_section, aspect),
             body,
@@ -529,19 +541,29 @@ CASES = {
     "an edit that crossed": Case(
         RESTORE, "POST", an_edit_that_crossed, restored, ("Other words again.", [CROSSED])
     ),
-    "a check": Case((Refresh, DEPENDENCIES_CHECK), "POST", a_check, newest_check, ("failure", 0)),
+    "a check": Case(
+        (RefreshItemAspect, DEPENDENCIES_CHECK), "POST", a_check, newest_check, ("failure", 0)
+    ),
     "another check": Case(
-        (Refresh, DEPENDENCIES_CHECK), "PATCH", another_check, newest_check, ("failure", 0)
+        (RefreshItemAspect, DEPENDENCIES_CHECK),
+        "PATCH",
+        another_check,
+        newest_check,
+        ("failure", 0),
     ),
     "a check with many remarks": Case(
-        (Refresh, QUEUE_CHECK),
+        (RefreshItemAspect, QUEUE_CHECK),
         "PATCH",
         lambda s: a_check(s, QUEUE_CHECK, annotations=(Annotation("a", 1, "", "b"),) * 60),
         newest_check,
         ("failure", 60),
     ),
     "a check of a file": Case(
-        (Refresh, CONFIGURATION_CHECK), "POST", a_configuration_check, newest_check, ("failure", 1)
+        (RefreshItemAspect, CONFIGURATION_CHECK),
+        "POST",
+        a_configuration_check,
+        newest_check,
+        ("failure", 1),
     ),
     "a parent": Case(MIRROR, "POST", lambda s: related(s, Relation.PART_OF), relations, 1),
     "no parent": Case(MIRROR, "DELETE", lambda s: unrelated(s, Relation.PART_OF), relations, 0),

@@ -11,14 +11,14 @@ from typing import Any
 import pytest
 
 from bot.cluster.etcd.engine import EtcdEngine
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Misconfigured
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
 from bot.log.errors import NotCommitted, Overloaded, Refused, Stopped
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
-from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, ConsensusLog, Guarantees, ReplicaRole
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, ConsensusLog, LogGuarantees, ReplicaRole
 from bot.log.solo import SoloLog
 from bot.log.tail import MAX_CACHE_BYTES
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
@@ -338,7 +338,7 @@ def test_members_on_disk_have_identical_valid_logs_after_restart(tmp_path: Path)
     async def first_life() -> None:
         group = RaftTestGroup(3, disk=disk)
         await group.members[0].claim_leadership()
-        assert group.members[0].guarantees == Guarantees(
+        assert group.members[0].guarantees == LogGuarantees(
             durable=True, replicas=2, tolerated_crashes=1, byzantine=False
         )
         for n in range(20):
@@ -351,7 +351,9 @@ def test_members_on_disk_have_identical_valid_logs_after_restart(tmp_path: Path)
 
     async def second_life() -> None:
         group = RaftTestGroup(0)
-        group.founders = Configuration(JointMajority(Majority(frozenset(map(NodeId, (1, 2, 3))))))
+        group.founders = Configuration(
+            JointMajority(MajorityQuorum(frozenset(map(NodeId, (1, 2, 3)))))
+        )
         for node in map(NodeId, (1, 2, 3)):
             group.histories[node] = disk(node)
             group.start(node)

@@ -14,7 +14,7 @@ import pytest
 from bot.features.merging.write import MergePull
 from bot.github.writes import maintained_comment, reply
 from bot.github.writes.own_comments import Found
-from bot.github.writes.task import GivenUp, Performed, Task, WriteTimeouts
+from bot.github.writes.task import GivenUp, WritePerformed, WriteTask, WriteTimeouts
 from bot.lab.sandbox.faults import (
     FaultPlan,
     LateWrite,
@@ -66,7 +66,7 @@ def test_action_takes_effect_exactly_once_under_any_fault_and_crash(
             watched = observer if step == 0 else None  # the crashes bring no new requests
             stage, ending = play(case, trouble, stale_lists, crashes, watched)
 
-            assert isinstance(ending.result, Performed), crashes
+            assert isinstance(ending.result, WritePerformed), crashes
             assert CASES[case].shown(stage) == CASES[case].wanted, crashes
             removals = any(call.method == "DELETE" for call in stage.crashed_at)
             if not removals and not CASES[case].anew:
@@ -133,7 +133,7 @@ def test_missing_reactions_api_fails_the_reaction_but_not_the_reply() -> None:
     reaction, answer = stage.do(a_reaction(stage)), stage.do(a_reply(stage))
 
     assert reaction.result == GivenUp("404 Not Found", uncertain=False, status=404)
-    assert isinstance(answer.result, Performed)
+    assert isinstance(answer.result, WritePerformed)
     assert stage.comments() == [TEXT]
 
 
@@ -141,7 +141,7 @@ THE_PROCESS_DIES = {"a reply": (2,), "new links": (4,)}
 """The step right after the create was sent; before it the roll-up is looked up."""
 
 
-async def find_nothing(task: Task, wanted: object, since: object) -> Found:
+async def find_nothing(task: WriteTask, wanted: object, since: object) -> Found:
     return Found((), FAR_FUTURE)
 
 

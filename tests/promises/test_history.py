@@ -14,9 +14,9 @@ from bot.log.history import (
     Change,
     History,
     LogCheck,
-    Slot,
-    Snapshot,
-    Tip,
+    LogSlot,
+    LogTip,
+    StoredSnapshot,
     Vote,
 )
 from bot.log.jsonl_export import verify_export
@@ -58,17 +58,17 @@ def history(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[History]
     opened.close()
 
 
-def slot(index: int, at: int = 0, *texts: Text, kind: str = "received", key: str = "") -> Slot:
+def slot(index: int, at: int = 0, *texts: Text, kind: str = "received", key: str = "") -> LogSlot:
     key = key or f"key {index}"
-    return Slot(Index(index), Term(1), kind, key, b"payload %d" % index, Instant(at), texts)
+    return LogSlot(Index(index), Term(1), kind, key, b"payload %d" % index, Instant(at), texts)
 
 
-def erased(index: int, *texts: Text) -> Slot:
+def erased(index: int, *texts: Text) -> LogSlot:
     payload = " ".join(text.id for text in texts).encode()
-    return Slot(Index(index), Term(1), "erased", "erased", payload, Instant(0))
+    return LogSlot(Index(index), Term(1), "erased", "erased", payload, Instant(0))
 
 
-def commit(history: History, *slots: Slot) -> tuple[CommittedEntry, ...]:
+def commit(history: History, *slots: LogSlot) -> tuple[CommittedEntry, ...]:
     return history.write(Change(slots=slots, commit_to=slots[-1].index))
 
 
@@ -87,12 +87,12 @@ def test_uncommitted_entries_are_invisible_and_can_be_truncated_and_replaced(
 ) -> None:
     commit(history, slot(1))
     history.write(Change(slots=[slot(2, 0, HELLO), slot(3)]))
-    assert history.get_tip() == Tip(Index(3), Term(1))
+    assert history.get_tip() == LogTip(Index(3), Term(1))
     assert [done.entry.index for done in history.read()] == [1]
     assert history.get_entry(Index(2)) is None
     assert history.find_entries_by_key("key 2") == ()
     history.write(Change(cut_after=Index(1)))
-    assert history.get_tip() == Tip(Index(1), Term(1))
+    assert history.get_tip() == LogTip(Index(1), Term(1))
     assert history.get_text(HELLO.id) is None
     (anew,) = commit(history, slot(2, key="other"))
     assert anew.entry.key == "other"
@@ -302,11 +302,13 @@ def test_verify_reports_text_that_does_not_match_its_digest(history: History) ->
 
 def test_the_last_three_snapshots_are_kept(history: History) -> None:
     for index, version in [(1, 1), (2, 2), (3, 1), (4, 2)]:
-        history.save_snapshot(Snapshot(Index(index), version, StateHash(f"h{index}"), b"state"))
-    assert history.get_latest_snapshot(1) == Snapshot(Index(3), 1, StateHash("h3"), b"state")
-    assert history.get_latest_snapshot(2) == Snapshot(Index(4), 2, StateHash("h4"), b"state")
-    history.save_snapshot(Snapshot(Index(5), 2, StateHash("h5"), b"state"))
-    history.save_snapshot(Snapshot(Index(6), 2, StateHash("h6"), b"state"))
+        history.save_snapshot(
+            StoredSnapshot(Index(index), version, StateHash(f"h{index}"), b"state")
+        )
+    assert history.get_latest_snapshot(1) == StoredSnapshot(Index(3), 1, StateHash("h3"), b"state")
+    assert history.get_latest_snapshot(2) == StoredSnapshot(Index(4), 2, StateHash("h4"), b"state")
+    history.save_snapshot(StoredSnapshot(Index(5), 2, StateHash("h5"), b"state"))
+    history.save_snapshot(StoredSnapshot(Index(6), 2, StateHash("h6"), b"state"))
     assert history.get_latest_snapshot(1) is None
 
 

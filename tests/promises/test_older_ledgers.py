@@ -84,7 +84,9 @@ def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own
 ) -> None:
     texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
     seals = [seal for row in texts if (seal := find_seal(row[2].decode()))]
-    own_writes = journal.Journal(partial(query_file, data / "own-writes.sqlite"), b"another key")
+    own_writes = journal.OwnWriteJournal(
+        partial(query_file, data / "own-writes.sqlite"), b"another key"
+    )
 
     assert own_writes.key == bytes(32)
     assert seals

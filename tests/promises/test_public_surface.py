@@ -25,7 +25,7 @@ from bot.consensus.gossip import messages as gossip
 from bot.consensus.pbft import messages as pbft
 from bot.consensus.pbft import storage as pbft_storage
 from bot.consensus.raft import messages as raft
-from bot.consensus.raft.entry import Snapshot
+from bot.consensus.raft.entry import RaftSnapshot
 from bot.crews import answers, port, settings, tape
 from bot.github.port import Call, GitHubAnswer
 from bot.lab.sandbox import journal
@@ -37,10 +37,10 @@ from bot.messaging.bus import queue
 from bot.messaging.events.record import EventRecord
 from bot.messaging.jobs import board, crews, pages
 from bot.operations import OPERATIONS
-from bot.record.clients import Grant
-from bot.record.group import Seat
+from bot.record.clients import ApiTokenGrant
+from bot.record.group import GroupMemberSeat
 from bot.record.kind import CLASS_BY_KIND
-from bot.record.leaving import ThreadLeft
+from bot.record.leaving import LeaveThreadRequested
 from bot.state import snapshot, tables
 from bot.vocabulary import Language
 from tests.promises.shapes import describe_type
@@ -61,25 +61,25 @@ SENT: dict[str, Any] = {
     "gossip": gossip.Message,
     "group proposal": frame._WireProposal,
     "group report": Report,
-    "group seat": Seat,
+    "group seat": GroupMemberSeat,
     "group status": GroupStatus,
     "job crew output": crews._CrewProgress,
     "job page answer": GitHubAnswer,
     "job page call": Call,
     "job page order": pages._PageRequest,
-    "job queue": queue.Job,
+    "job queue": queue.QueuedJob,
     "job take": board.Take,
     "ledger vote": Vote,
-    "operator leave": ThreadLeft,
+    "operator leave": LeaveThreadRequested,
     "pbft message": pbft.Message,
     "pbft statement": pbft.Statement,
     "pbft stored": pbft_storage.Hard | pbft_storage.Promise | pbft_storage.Done,
     "raft": raft.RaftMessage,
-    "raft checkpoint": Snapshot,
+    "raft checkpoint": RaftSnapshot,
     "sandbox faults": FaultPlan,
     "sandbox journal": journal.Entry,
     "simulation options": Options,
-    "tokens file": Grant,
+    "tokens file": ApiTokenGrant,
 }
 """The types whose fields are stored, or sent to another process."""
 WRONG_PARAMS = -32602
@@ -171,7 +171,7 @@ def test_slash_commands_match_golden_file() -> None:
 
 def test_stored_data_schemas_match_golden_file() -> None:
     """Of the log, only the choices: its golden files have one value of each."""
-    lines = describe_type("snapshot", snapshot._Snapshot)
+    lines = describe_type("snapshot", snapshot._VersionedState)
     for table in tables.FEATURE_TABLES.rows:
         lines += describe_type(f"table {table.name} key", table.key)
         lines += describe_type(f"table {table.name} value", table.value)

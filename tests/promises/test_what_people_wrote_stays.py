@@ -18,7 +18,7 @@ from bot.github.port import Call
 from bot.github.writes import maintained_comment
 from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
 from bot.github.writes.own_comments import find_own_comments
-from bot.github.writes.task import GivenUp, Performed, Task, TimedOutcome
+from bot.github.writes.task import GivenUp, TimedOutcome, WritePerformed, WriteTask
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record.action import ActionId
@@ -213,7 +213,7 @@ def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int)
     )
     stage.watch()
     ending = stage.do(task)
-    assert isinstance(ending.result, Performed | GivenUp)
+    assert isinstance(ending.result, WritePerformed | GivenUp)
     return stage
 
 
@@ -258,7 +258,9 @@ def test_no_request_modifies_user_content_despite_concurrent_user_actions(
 def test_user_content_check_fails_when_ecos_mistakes_forged_comment_for_its_own(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    def by_marker_alone(task: Task, wanted: Callable[[str | None], bool], since: object) -> Any:
+    def by_marker_alone(
+        task: WriteTask, wanted: Callable[[str | None], bool], since: object
+    ) -> Any:
         return find_own_comments(replace(task, me=anna), wanted, None)
 
     anna = ActionHarness().world.store.logins["anna"]

@@ -15,7 +15,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.runs import arguments as runs
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.features.claims.harness import AgentHarness, build_grant
 from tests.replica.harness import parse_issue_name
 
@@ -66,7 +66,7 @@ def populate_agent_runs(harness: AgentHarness, text: str) -> list[PathParameters
         if slot == 1:
             assert harness.call("coder/laptop-1", tools.Ask(item, text, token))["ok"]
             harness.call(
-                "terminal", runs.End("coder", token, AttemptEnding.ASKED, 9, 0.5, output=text)
+                "terminal", runs.End("coder", token, AgentAttemptEnding.ASKED, 9, 0.5, output=text)
             )
         examples.append(build_item_path_parameters(item))
     return examples
@@ -78,7 +78,9 @@ def start_agent_attempt(harness: AgentHarness, caller: str, output: str, **more:
     ``caller`` may be the terminal, which then acts as ``coder``. A new attempt reports ``output`` in one
     heartbeat.
     """
-    request = runs.Next("coder", "laptop", limits=runs.Limits(slots=9), lasting=86_400, **more)
+    request = runs.Next(
+        "coder", "laptop", limits=runs.ProfileLimits(slots=9), lasting=86_400, **more
+    )
     if (job := harness.run(harness.request(build_grant(caller), request)).job) is None:
         return None
     harness.call(caller, runs.Beat("coder", job.token, 5, 0.25, output))

@@ -8,7 +8,7 @@ from random import Random
 from typing import Any
 
 from bot.api.arguments import Arguments, Status
-from bot.api.operation import Effect, Operation
+from bot.api.operation import Operation, OperationEffect
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
@@ -23,7 +23,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.formats import format_timestamp
 from bot.operations import TOOLS
-from bot.record.clients import AttemptEnding, Grant
+from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
 from bot.record.payload import Received
 from bot.record.plain import to_plain
 from bot.record.policy import Agent
@@ -34,10 +34,10 @@ from tests.replica.virtual import SimulationSettings
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
 ROUNDS = 3
-EVE = Grant("eve", agent=True)
+EVE = ApiTokenGrant("eve", agent=True)
 DRAWN = [name for name in TOOLS if name not in ("link", "status")]
 ASKED = (*DRAWN, *(name for name in DRAWN if "session" not in name))
-ACTING = {tool for tool in TOOLS.values() if tool.effect is not Effect.READS} - {LINK}
+ACTING = {tool for tool in TOOLS.values() if tool.effect is not OperationEffect.READS} - {LINK}
 """Their answer names an item that they acted on."""
 RELATIONS = ("Depends on", "Needed-By:", "Part of", "Contains")
 ASIDE = re.compile(
@@ -189,12 +189,14 @@ class World:
     def as_runner(self) -> None:
         """It starts an attempt, and asks about it and about what is hidden."""
         plan = self.dice.choice((None, None, PLAN, self.case.hidden))
-        asked = runs.Next("eve", "laptop", plan=plan, limits=runs.Limits(open_pull_requests=3))
+        asked = runs.Next(
+            "eve", "laptop", plan=plan, limits=runs.ProfileLimits(open_pull_requests=3)
+        )
         self.operate(PREVIEW, asked)
         if job := getattr(self.operate(NEXT, asked), "job", None):
             self.operate(BEAT, runs.Beat("eve", job.token, 1))
-            self.operate(END, runs.End("eve", job.token, AttemptEnding.CRASHED, 1))
-        self.operate(SET, runs.Set("insider", runs.Limits(daily_attempts=9)))
+            self.operate(END, runs.End("eve", job.token, AgentAttemptEnding.CRASHED, 1))
+        self.operate(SET, runs.Set("insider", runs.ProfileLimits(daily_attempts=9)))
         self.operate(LIST, runs.List((self.case.hidden, f"Crypt#{self.hidden.number}", CHORE)))
 
     def offer_new_work(self) -> None:
@@ -210,7 +212,9 @@ class World:
         harness.staff(AssignTasks(apply=True))
         self.ask(tools.Inbox())
 
-    def operate(self, operation: Operation[Any, Any], asked: Arguments, grant: Grant = EVE) -> Any:
+    def operate(
+        self, operation: Operation[Any, Any], asked: Arguments, grant: ApiTokenGrant = EVE
+    ) -> Any:
         end, answer = self.harness.now + 7_000, None
         try:
             answer = self.harness.run(self.harness.request(grant, asked, operation))

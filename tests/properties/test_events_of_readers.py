@@ -5,10 +5,10 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.frozen import replace
-from bot.messaging.events.event import Event
+from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.record import EventRecord
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.link import Link
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
@@ -40,7 +40,7 @@ BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
 def received(harness: ReplicaHarness) -> list[bytes]:
     user, repository = (
         make_user_grant(harness, "rita"),
-        Grant("r", repository=harness.id("WAZAA#29").repo),
+        ApiTokenGrant("r", repository=harness.id("WAZAA#29").repo),
     )
     asked = ((user, ""), (repository, ""), (user, "after=now"), (user, "repository=Vault"))
     return [request_events(harness, grant, query).content for grant, query in asked]
@@ -67,7 +67,10 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
         item
         for item in here
         if work.find_unmet_dependencies(item)
-        or any(found.is_unresolved(work.sees) for found in work.find_blocker_references(item))
+        or any(
+            found.is_unresolved(work.sees)
+            for found in work.find_possibly_unresolved_blocker_references(item)
+        )
     }
 
 
@@ -91,7 +94,7 @@ def test_event_stream_comparison_detects_injected_leak_of_private_data(
 ) -> None:
     real = EventRecord.build_event
 
-    def leaking(record: EventRecord, visible: frozenset[RepoId], state: State) -> Event | None:
+    def leaking(record: EventRecord, visible: frozenset[RepoId], state: State) -> FeedEvent | None:
         event, whole = real(record, visible, state), real(record, None, state)
         if event is None or whole is None:
             return None if leak == "blockers" else event

@@ -8,12 +8,20 @@ from hypothesis import strategies as st
 from immutables import Map
 
 from bot.features.native.facts import MirrorEnded
-from bot.record.action import Action, Aspect, DesiredAction, Refresh, make_action_id
+from bot.record.action import Action, Aspect, DesiredStateAction, RefreshItemAspect, make_action_id
 from bot.record.detail import Details
 from bot.record.entry import CommittedEntry
-from bot.record.fact import EvidenceStated, Fact, ItemRemoved
-from bot.record.link import Evidence, Link, LinkDeclined, LinkVouched, MirrorEnd, Origin, Provenance
-from bot.record.payload import Attempting, Done, Settled
+from bot.record.fact import Fact, ItemRemoved, LinkEvidenceStated
+from bot.record.link import (
+    Evidence,
+    Link,
+    LinkDeclinedByCommand,
+    LinkMentionConfirmed,
+    MirrorEnd,
+    Origin,
+    Provenance,
+)
+from bot.record.payload import Attempting, Done, RepeatedWriteChecked
 from bot.record.text import Span
 from bot.state import snapshot
 from bot.state.fold import evolve
@@ -53,9 +61,9 @@ def after(*found: Fact) -> State:
     return log.state
 
 
-def statement(origin: Origin, text: int, *proved: Link, by: Provenance = SAM) -> EvidenceStated:
+def statement(origin: Origin, text: int, *proved: Link, by: Provenance = SAM) -> LinkEvidenceStated:
     evidence = tuple(Evidence(link, Span(TEXTS[text], 0, 4)) for link in proved)
-    return EvidenceStated(origin, TEXTS[text], by, Instant(0), evidence)
+    return LinkEvidenceStated(origin, TEXTS[text], by, Instant(0), evidence)
 
 
 @given(random_logs())
@@ -161,7 +169,7 @@ def test_dry_run_predicts_state_keys_written_by_done_entry(
     after = log.write(done, "1/new")
 
     assert tried == {key for key, at in after.versions.items() if at == after.applied}
-    assert tried or not isinstance(do, Refresh), "what stands at an item is part of it"
+    assert tried or not isinstance(do, RefreshItemAspect), "what stands at an item is part of it"
 
 
 @given(random_logs(), some(sorted(get_maintained_aspects())), st.booleans())
@@ -169,7 +177,7 @@ def test_dry_run_predicts_state_keys_written_by_settled_entry(
     log: LogBuilder, aspect: Aspect, rewritten: bool
 ) -> None:
     log.receive("1/new")
-    log.decide("1/new", do=(Refresh(ITEMS[0], aspect),))
+    log.decide("1/new", do=(RefreshItemAspect(ITEMS[0], aspect),))
     action, term, later = (
         make_action_id("1/new", 0),
         log.state.term,
@@ -178,7 +186,7 @@ def test_dry_run_predicts_state_keys_written_by_settled_entry(
     log.write(Attempting("1/new", action, term, ()), "1/new")
     done = Done("1/new", action, term, 200, None, "0f", log.state.applied, settle_at=later)
     before = log.write(done, "1/new")
-    settled = Settled("1/new", action, term, 0, rewritten, "ff")
+    settled = RepeatedWriteChecked("1/new", action, term, 0, rewritten, "ff")
     tried = evolve.predict_written_keys(before, settled)
     after = log.write(settled, "1/new")
 
@@ -236,9 +244,9 @@ def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(
     assert len(set(places)) == len(places)
     assert all(pending.first_attempt for pending in outbox.values() if pending.attempting)
     untouched = [
-        ((pending.action.item, pending.action.desired_key), action)
+        ((pending.action.item, pending.action.updated_property_key), action)
         for action, pending in outbox.items()
-        if isinstance(pending.action, DesiredAction)
+        if isinstance(pending.action, DesiredStateAction)
         and not pending.attempting
         and pending.settle_at is None
     ]
@@ -262,14 +270,14 @@ def test_state_slice_is_unchanged_while_its_key_versions_are_unchanged(
 
 @given(evidence_facts(), st.lists(evidence_facts(), max_size=3))
 def test_applying_same_link_statement_twice_is_idempotent(
-    said: EvidenceStated, others: list[EvidenceStated]
+    said: LinkEvidenceStated, others: list[LinkEvidenceStated]
 ) -> None:
     assert links(after(*others, said, said)) == links(after(*others, said))
 
 
 @given(st.lists(evidence_facts(), max_size=4, unique_by=lambda said: said.origin))
 def test_links_do_not_depend_on_order_of_statements_from_different_texts(
-    said: list[EvidenceStated],
+    said: list[LinkEvidenceStated],
 ) -> None:
     first, *others = (links(after(*order)) for order in permutations(said))
 
@@ -279,9 +287,9 @@ def test_links_do_not_depend_on_order_of_statements_from_different_texts(
 @given(random_logs(max_entries=12), st.data())
 def test_link_is_removed_with_its_last_evidence(log: LogBuilder, data: st.DataObject) -> None:
     for origin in ORIGINS:
-        log.record_decision(EvidenceStated(origin, None, SAM, Instant(0), ()))
+        log.record_decision(LinkEvidenceStated(origin, None, SAM, Instant(0), ()))
     for link in data.draw(st.permutations(LINKS)):
-        log.record_decision(LinkDeclined(link, SAM))
+        log.record_decision(LinkDeclinedByCommand(link, SAM))
 
     left = log.state.links
     assert not any(record.is_in_effect or record.proofs for record in left.values())
@@ -309,7 +317,7 @@ def test_declined_link_stays_inactive_until_a_different_text_states_it(
     other = data.draw(
         some([candidate for candidate in ORIGINS if candidate.item in (link.source, link.target)])
     )
-    refused = (statement(origin, 0, link), LinkDeclined(link, SAM))
+    refused = (statement(origin, 0, link), LinkDeclinedByCommand(link, SAM))
 
     assert not after(*refused).links[link].is_in_effect
     assert not after(*refused, statement(origin, 0, link)).links[link].is_in_effect
@@ -335,14 +343,16 @@ def test_link_confirmation_is_lost_when_the_text_changes(
         )
     )
     said, other = (statement(origin, text, link, by=RITA) for text in (0, 1))
-    vouched = (said, LinkVouched(link, SAM, (TEXTS[0],)))
+    vouched = (said, LinkMentionConfirmed(link, SAM, (TEXTS[0],)))
 
     assert not after(said).links[link].is_confirmed
     assert after(*vouched).links[link].is_confirmed
     assert after(*vouched, said).links[link].is_confirmed
     assert not after(*vouched, other).links[link].is_confirmed
     assert not after(*vouched, other, said).links[link].is_confirmed
-    assert not after(*vouched, LinkDeclined(link, SAM), other, said).links[link].is_confirmed
+    assert (
+        not after(*vouched, LinkDeclinedByCommand(link, SAM), other, said).links[link].is_confirmed
+    )
     assert link not in after(*vouched, statement(origin, 1)).links
 
 

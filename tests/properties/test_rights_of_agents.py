@@ -27,7 +27,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.payload import Received
 from bot.state.feature_tables import claims
 from bot.vocabulary import DAY
@@ -69,7 +69,7 @@ class WorldOfOneIssue(World):
         harness, asked = self.harness, runs.Next("coder", "laptop", plan=PLAN, lasting=86_400)
         job = harness.run(harness.request(OPERATOR_GRANT, asked)).job
         assert (job.item, job.depends_on) == (f"gerivdb/{self.item}", ())
-        grant = Grant("coder", agent=True, instance="laptop-1", only=harness.id(self.item))
+        grant = ApiTokenGrant("coder", agent=True, instance="laptop-1", only=harness.id(self.item))
         self.sessions, logged = [PLAN], len(harness.payloads())
         for _ in range(ROUNDS):
             end = harness.now + 10 * MINUTE

@@ -8,20 +8,20 @@ from hypothesis import strategies as st
 
 from bot.commands.catalogue import format_canonical_command
 from bot.commands.catalogue import list_command_names as commands_named
-from bot.commands.command import Command, Help, Mistake, Status, Why
+from bot.commands.command import Command, CommandMistake, Help, Status, Why
 from bot.commands.parser import parse_commands
 from bot.features.links.commands import Link, Unlink
-from bot.text.entries import EntryKind
+from bot.text.entries import OutlineEntryKind
 from bot.text.links import MAX_EVIDENCE_CHARS
 from bot.text.markdown.inline import InlineKind
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import Mention, parse_reference
-from bot.text.outline import read_entries
+from bot.text.mentions import ItemMention, parse_single_item_reference
+from bot.text.outline import read_outline_entries
 from bot.text.plain import to_plain_line
-from bot.text.relations import RELATION_WORDS, build_grammar
+from bot.text.relations import RELATION_WORDS, build_grammar_settings
 from tests.text.statements import find_links
 
-GRAMMAR = build_grammar(aliases=("FLUENCE", "DevTools"))
+GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "DevTools"))
 
 SNIPPETS = (
     *"#*_~`[]()<>!\\|&-+.:>\n\r\t \x00\x01\u200b\u00a0",
@@ -60,9 +60,9 @@ texts = st.one_of(
 names = st.from_regex(r"\A[a-z0-9][a-z0-9-]{0,8}\Z")
 numbers = st.integers(1, 9_999_999_999)
 mentions = st.one_of(
-    st.builds(Mention, names, names, numbers, st.just(0), st.just(0)),
+    st.builds(ItemMention, names, names, numbers, st.just(0), st.just(0)),
     st.builds(
-        Mention, st.none(), st.sampled_from([None, "fluence"]), numbers, st.just(0), st.just(0)
+        ItemMention, st.none(), st.sampled_from([None, "fluence"]), numbers, st.just(0), st.just(0)
     ),
 )
 relations = st.sampled_from(
@@ -118,21 +118,21 @@ def test_any_text_is_parsed_to_its_end_without_an_exception(source: str) -> None
     find_links(document, GRAMMAR)
     for placed in parse_commands(document, GRAMMAR):
         assert 0 <= placed.start < placed.end <= len(source)
-        if isinstance(placed.command, Mistake):
+        if isinstance(placed.command, CommandMistake):
             assert placed.start <= placed.command.start <= placed.command.end <= placed.end
     assert document.read_to == len(source)
 
 
 @given(texts)
 def test_outline_entries_are_plain_text_in_source_order_with_valid_offsets(source: str) -> None:
-    entries = read_entries(parse_markdown(source), GRAMMAR, 40)
+    entries = read_outline_entries(parse_markdown(source), GRAMMAR, 40)
     for nth, entry in enumerate(entries):
         assert entry.words == to_plain_line(entry.words, 40) != ""
         assert 0 <= entry.start < entry.end <= len(source)
-        assert entry.ticked is None or entry.kind is EntryKind.TASK
+        assert entry.ticked is None or entry.kind is OutlineEntryKind.TASK
         if entry.under is not None:
             assert entry.under < nth
-            assert entries[entry.under].kind is EntryKind.HEADING
+            assert entries[entry.under].kind is OutlineEntryKind.HEADING
     assert [entry.start for entry in entries] == sorted(entry.start for entry in entries)
 
 
@@ -142,7 +142,7 @@ def test_fenced_code_block_yields_no_links_commands_or_outline(source: str) -> N
     fenced = f"{fence}\n{source}\n{fence}"
 
     assert (find_links(fenced, GRAMMAR), parse_commands(fenced, GRAMMAR)) == ((), ())
-    assert read_entries(parse_markdown(fenced), GRAMMAR, 40) == ()
+    assert read_outline_entries(parse_markdown(fenced), GRAMMAR, 40) == ()
 
 
 @given(texts)
@@ -150,7 +150,7 @@ def test_block_quote_yields_no_links_commands_or_outline(source: str) -> None:
     quoted = "".join(f"> {row}\n" for row in re.split("\r\n|\n|\r", source))
 
     assert (find_links(quoted, GRAMMAR), parse_commands(quoted, GRAMMAR)) == ((), ())
-    assert read_entries(parse_markdown(quoted), GRAMMAR, 40) == ()
+    assert read_outline_entries(parse_markdown(quoted), GRAMMAR, 40) == ()
 
 
 @given(texts)
@@ -178,12 +178,12 @@ def test_commands_in_a_text_are_parsed_in_order(said: list[Command]) -> None:
 
 @given(mentions, st.integers(0, 99))
 def test_formatted_issue_reference_parses_to_the_same_reference(
-    mention: Mention, start: int
+    mention: ItemMention, start: int
 ) -> None:
     words = f"{mention.owner}/{mention.repo}" if mention.owner else mention.repo or ""
     words += f"#{mention.number}"
 
-    found = parse_reference(words, start, GRAMMAR)
+    found = parse_single_item_reference(words, start, GRAMMAR)
 
     assert found == mention
     assert (found.start, found.end) == (start, start + len(words))

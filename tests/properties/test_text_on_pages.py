@@ -17,7 +17,7 @@ from bot.features.sessions.yjs.update import decode_update
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
-from bot.state.feature_tables.claims import CLAIMS, Holder
+from bot.state.feature_tables.claims import CLAIMS, ClaimHolder
 from bot.vocabulary import IssueId, Language
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
@@ -100,7 +100,7 @@ def written(text: str) -> tuple[Visitor, list[PathParameters]]:
     CLAIMS.put(
         harness.state,
         item,
-        replace(CLAIMS.of(harness.state)[item], holder=Holder(text)),
+        replace(CLAIMS.of(harness.state)[item], holder=ClaimHolder(text)),
         harness.state.applied,
     )
     anna = Visitor(harness, "anna")

@@ -236,7 +236,7 @@ class World:
         wait_for_poll(self.harness)
         for asked in (tools.Context(item, untrusted=True), tools.Ready(limit=100)):
             self.ask(asked)
-        starts = runs.Next("ada", "laptop", limits=runs.Limits(slots=runs.MAX_SLOTS))
+        starts = runs.Next("ada", "laptop", limits=runs.ProfileLimits(slots=runs.MAX_SLOTS))
         for job in self.harness.run(self.harness.request(build_grant("ada"), starts, PREVIEW)).jobs:
             if {word[0] for word in WORD.finditer(job.title)} - self.approved:
                 raise Broken(f"a runner would start on words that nobody approved: {job}")
@@ -298,7 +298,7 @@ async def _no_editors(*_: object) -> dict[str, Any]:
 
 LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
     "comments in HTML stay": ((attributed_text, "strip_hidden_text", str),),
-    "quotes are not marked": ((attributed_text, "mark_block_quotes", str),),
+    "quotes are not marked": ((attributed_text, "mark_block_quotes_as_untrusted", str),),
     "an editor does not count": ((attributed_text, "list_bot_editors", lambda *_: ()),),
     "the editor of a comment does not count": (
         (

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from bot.feature_list import register_features
 from bot.record.action import Action, Actions
-from bot.record.detail import Detail, Details
+from bot.record.detail import Details, FeatureDetail
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import KIND_BY_CLASS
@@ -22,7 +22,7 @@ from bot.record.message import Message
 register_features()
 RECORD_TYPES = tuple(KIND_BY_CLASS)
 """All record types that the event log can hold, including those of all features."""
-EXTENSIBLE_BASES = (Fact, Message, Action, Detail, FeatureInbound)
+EXTENSIBLE_BASES = (Fact, Message, Action, FeatureDetail, FeatureInbound)
 """The base classes to which features add their own record types."""
 
 
@@ -43,7 +43,7 @@ def build_value_strategy(value_type: Any) -> st.SearchStrategy[Any]:
     if value_type in plain:
         return plain[value_type]
     if value_type is Details:
-        return st.lists(build_value_strategy(Detail), max_size=2).map(
+        return st.lists(build_value_strategy(FeatureDetail), max_size=2).map(
             lambda details: Details(*details)
         )
     if value_type is Actions:
@@ -80,7 +80,7 @@ def build_filled_value(value_type: Any) -> Any:
     if value_type in plain:
         return plain[value_type]
     if value_type is Details:
-        return Details(build_filled_value(Detail))
+        return Details(build_filled_value(FeatureDetail))
     if value_type is Actions:
         return Actions(build_filled_value(Action))
     if value_type in EXTENSIBLE_BASES:

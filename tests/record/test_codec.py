@@ -16,19 +16,19 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
-from bot.features.drafts.facts import ProposalSeen, Redrafted, SectionEnd, SectionEnded
+from bot.features.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
 from bot.features.native.facts import MirrorEnded
 from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.record import codec, upcasters
 from bot.record import kind as kinds
 from bot.record.action import React, Reaction
-from bot.record.codec import Tagged
+from bot.record.codec import KindTaggedJson
 from bot.record.detail import Details
 from bot.record.entry import Entry
 from bot.record.inbound import Inbound
 from bot.record.kind import KIND_BY_CLASS, kind
 from bot.record.link import MirrorEnd
-from bot.record.observed import Lacks, Observed, RelationSeen
+from bot.record.observed import DecisionObservations, MissingAppPermissions, RelationPresenceSeen
 from bot.record.payload import Decided, Parked, Payload, TermStarted
 from bot.record.text import Place
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
@@ -58,7 +58,7 @@ print(f"{type(parked).__name__}, and all is as it was")
 """
 BARE: dict[str, dict[str, Any]] = {
     "done": {"details": Details()},
-    "decided": {"observed": replace(build_filled_value(Observed), details=Details())},
+    "decided": {"observed": replace(build_filled_value(DecisionObservations), details=Details())},
 }
 ROCKET = React(IssueId(RepoId(1), 2), CommentId(3), Reaction.ROCKET)
 
@@ -119,9 +119,9 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
         SectionEnded(SectionEnd.WRITTEN),
     )
     assert decided.observed.details == Details(
-        RelationSeen(True),
-        Redrafted(TextId("words")),
-        Lacks(("words",), ("words",)),
+        RelationPresenceSeen(True),
+        DraftEditedByPerson(TextId("words")),
+        MissingAppPermissions(("words",), ("words",)),
         build_filled_value(ProposalSeen),
     )
 
@@ -205,7 +205,7 @@ def test_decoding_an_unknown_kind_raises_a_newer_ecos_error() -> None:
 def test_decoding_a_decision_with_unknown_version_or_parts_raises_a_newer_ecos_error(
     old: bytes, new: bytes
 ) -> None:
-    observed = replace(build_filled_value(Observed), details=Details())
+    observed = replace(build_filled_value(DecisionObservations), details=Details())
     written = codec.to_bytes(
         replace(build_filled_value(Decided), observed=observed, facts=(), actions=())
     )
@@ -222,7 +222,7 @@ def test_error_for_a_corrupt_log_entry_names_its_index_and_kind(garbage: bytes) 
 
 def test_loading_json_of_the_wrong_shape_raises() -> None:
     with pytest.raises(BrokenInvariant, match="no Parked"):
-        codec.load(Parked, b"[]")
+        codec.decode_document(Parked, b"[]")
 
 
 def test_term_started_entry_decodes_without_a_payload() -> None:
@@ -232,7 +232,7 @@ def test_term_started_entry_decodes_without_a_payload() -> None:
 
 
 def test_encoded_log_proposal_carries_kind_key_and_payload() -> None:
-    proposal = codec.encode(Parked("cause", "why"), "key")
+    proposal = codec.encode_as_proposal(Parked("cause", "why"), "key")
 
     assert codec.decode(entry(proposal.kind, proposal.payload)) == Parked("cause", "why")
     assert (proposal.kind, proposal.key, proposal.texts) == ("parked", "key", ())
@@ -293,7 +293,7 @@ def test_decoding_an_unknown_version_raises_a_newer_ecos_error() -> None:
     with pytest.raises(BrokenInvariant, match="parked version 2 was written by a newer ecos"):
         codec.decode(entry("parked", b'{"version":2,"cause":"c","why":"r"}'))
     with pytest.raises(BrokenInvariant, match="newer ecos"):
-        codec.untag_record(Tagged("react", codec.tag_record(ROCKET).data, 2))
+        codec.untag_record(KindTaggedJson("react", codec.tag_record(ROCKET).data, 2))
 
 
 def test_no_record_type_has_an_attribute_named_version() -> None:

@@ -12,8 +12,8 @@ from hypothesis import given, settings
 from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
 from bot.record.detail import Details
-from bot.record.observed import Observed
-from bot.record.partial import decode_decision_effect
+from bot.record.observed import DecisionObservations
+from bot.record.partial import decode_partial_decision
 from bot.record.payload import Decided
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
@@ -22,7 +22,7 @@ from tests.record.nouns import build_filled_value, build_value_strategy
 GOLDEN = Path(__file__).parent / "golden"
 BARE = replace(
     build_filled_value(Decided),
-    observed=replace(build_filled_value(Observed), details=Details()),
+    observed=replace(build_filled_value(DecisionObservations), details=Details()),
     facts=(),
     actions=(),
 )
@@ -34,7 +34,7 @@ def test_partially_decoded_decision_has_the_facts_and_actions_of_the_full_decisi
     decided: Decided,
 ) -> None:
     decided = replace(decided, observed=replace(decided.observed, details=Details()))
-    found = decode_decision_effect(codec.to_bytes(decided))
+    found = decode_partial_decision(codec.to_bytes(decided))
     versions = {codec.tag_record(record).version for record in (*decided.facts, *decided.actions)}
 
     assert (found is not None) is (versions <= {1})
@@ -60,7 +60,7 @@ def test_replay_rejects_a_decision_entry_that_is_corrupt_or_of_a_newer_version(
 ) -> None:
     payload = codec.to_bytes(BARE)
     assert old in payload
-    assert decode_decision_effect(payload) is not None
+    assert decode_partial_decision(payload) is not None
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
         fold_entries_up_to(
@@ -72,4 +72,4 @@ def test_replay_rejects_a_decision_entry_that_is_corrupt_or_of_a_newer_version(
 def test_partial_decoder_returns_none_for_a_decision_of_an_older_version() -> None:
     payload = (GOLDEN / "decided.before.json").read_bytes()
 
-    assert decode_decision_effect(payload) is None
+    assert decode_partial_decision(payload) is None

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.record.payload import ParkedChoice, Unparked
+from bot.record.payload import UnparkChoice, Unparked
 from bot.state.views import list_parked_causes
 from tests.replica.harness import ReplicaHarness
 
@@ -34,5 +34,5 @@ def list_parked_reasons(harness: ReplicaHarness) -> list[str | None]:
 def retry_parked_events(harness: ReplicaHarness) -> None:
     """Retry every parked event as an operator would, and run until the replica is idle."""
     for row in list_parked_causes(harness.state):
-        harness.propose(Unparked(row.cause, ParkedChoice.RETRY, "anna"), row.cause)
+        harness.propose(Unparked(row.cause, UnparkChoice.RETRY, "anna"), row.cause)
     harness.run_until_idle()

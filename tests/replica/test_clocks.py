@@ -7,7 +7,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DEFAULT_DAY_BUDGET as DAY_BUDGET
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status, TimeoutAfter
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
-from bot.record.draft import DraftEngine, ModelUsage
+from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
 from tests.features.drafts.drafts_harness import DOCS, start_with_plan
@@ -146,7 +146,7 @@ def test_daily_model_budget_renews_after_the_clock_is_set_back() -> None:
 
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
         return (Step("research", "words", spent),), Finished(
-            match_by_similar_words(job.brief), DraftEngine.TEMPLATE
+            match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE
         )
 
     harness = wrong(start_with_plan(SimulationSettings(crew=crew)))

@@ -9,9 +9,9 @@ from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.record.inbound import CommentDeleted
-from bot.record.payload import Erased
+from bot.record.payload import TextsErased
 from bot.record.text import Place
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.snapshot import compute_state_hash, serialize_state
@@ -26,8 +26,8 @@ SHOP = RepoName("partner", "Shop")
 GOSSIP = "Depends on FLUENCE#20, as a little bird told me"
 
 
-def erased(harness: ReplicaHarness) -> list[Erased]:
-    return [payload for payload in harness.payloads() if isinstance(payload, Erased)]
+def erased(harness: ReplicaHarness) -> list[TextsErased]:
+    return [payload for payload in harness.payloads() if isinstance(payload, TextsErased)]
 
 
 def settled() -> ReplicaHarness:
@@ -150,7 +150,7 @@ def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(
 def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
     """Each agent says again what it was told."""
     steps = tuple(Step(name, f"{name}: {job.brief.work}") for name in ("matching", "review"))
-    return steps, Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
+    return steps, Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
 
 
 @pytest.mark.long
@@ -178,7 +178,7 @@ def test_operators_erasure_of_an_issue_also_erases_the_crew_inputs_that_quote_it
     fluence = parse_issue_name("FLUENCE#20")
     known = next(item for item in harness.state.items if item.number == fluence.number)
     texts = list_texts_to_erase(Place(known.repo, known.number), harness.state, harness.history)
-    harness.propose(Erased(texts, "root: asked for"), "terminal:erase")
+    harness.propose(TextsErased(texts, "root: asked for"), "terminal:erase")
     harness.run_until_idle()
 
     assert [words for words in list_stored_texts(harness) if "Network protocols" in words] == []
@@ -257,7 +257,7 @@ def test_rollup_lists_an_issue_without_its_title_after_the_title_is_erased() -> 
     assert "Network protocols" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     title = harness.state.items[harness.id("FLUENCE#20")].title
-    harness.propose(Erased((title,), "asked for"), "terminal:1")
+    harness.propose(TextsErased((title,), "asked for"), "terminal:1")
     harness.say("anna", "WAZAA#29", "Uses partner/Shop#5")
     harness.run_until_idle()
 

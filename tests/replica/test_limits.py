@@ -5,18 +5,18 @@ from collections import Counter
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.github.writes.task import Task, WriteResult
+from bot.github.writes.task import WriteResult, WriteTask
 from bot.lab.sandbox import acts
 from bot.log.errors import Stopped
 from bot.orchestrator.act import action_worker
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import perform_task
 from bot.orchestrator.decide import decision_worker
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
-from bot.record.action import ActionId, Refresh, Reply
+from bot.record.action import ActionId, RefreshItemAspect, Reply
 from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
 from bot.state.fold import evolve, outbox
@@ -31,7 +31,7 @@ def parked(harness: ReplicaHarness) -> list[str]:
 
 
 def test_all_events_are_handled_when_data_is_fetched_for_only_one_event_at_a_time() -> None:
-    harness = ReplicaHarness(SimulationSettings(limits=Limits(gathering=1)))
+    harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(gathering=1)))
     harness.run_until_idle()
     for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236"):
         harness.say("tom", where, "Depends on DevTools#162\n\n/ecos help")
@@ -46,7 +46,7 @@ def test_all_events_are_handled_when_data_is_fetched_for_only_one_event_at_a_tim
 def test_event_is_parked_when_its_decision_is_superseded_too_often(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    harness = ReplicaHarness(SimulationSettings(limits=Limits(superseded=3)))
+    harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(superseded=3)))
     harness.run_until_idle()
     monkeypatch.setattr(evolve, "are_reads_current", lambda *_: False)
     harness.say("tom", "WAZAA#29", "/ecos help")
@@ -122,7 +122,7 @@ def test_reply_that_fails_to_render_is_abandoned_without_blocking_other_replies(
 def test_write_that_raises_midway_is_abandoned_as_uncertain_without_blocking_others(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    async def performed(task: Task) -> WriteResult:
+    async def performed(task: WriteTask) -> WriteResult:
         ended = await perform_task(task)
         if isinstance(task.action, Reply) and task.action.item.number == 29:
             raise KeyError(29)
@@ -200,7 +200,7 @@ def test_rollup_is_still_written_when_a_refresh_is_superseded_as_it_is_dequeued(
 
     def take(self: ActionQueue, now: Instant) -> ActionId | None:
         found = taken(self, now)
-        if found is not None and isinstance(harness.state.outbox[found].action, Refresh):
+        if found is not None and isinstance(harness.state.outbox[found].action, RefreshItemAspect):
             late.append(found)
             return ActionId("superseded")
         return found
@@ -222,7 +222,7 @@ def test_rollup_is_still_written_when_a_refresh_is_superseded_as_it_is_dequeued(
 def test_write_interrupted_by_a_shutdown_is_done_once_after_the_restart(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    async def stopping(task: Task) -> WriteResult:
+    async def stopping(task: WriteTask) -> WriteResult:
         raise Stopped("killed")
 
     harness = ReplicaHarness()

@@ -12,7 +12,7 @@ from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record import codec
-from bot.record.action import Reply, Withdraw, make_action_id
+from bot.record.action import Reply, WithdrawOwnComment, make_action_id
 from bot.record.payload import Decided, Done, Received
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -134,7 +134,7 @@ def promised(harness: ReplicaHarness) -> list[str]:
         action.comment
         for decided in decisions
         for action in decided.actions
-        if isinstance(action, Withdraw)
+        if isinstance(action, WithdrawOwnComment)
     }
     receipts = (payload for payload in harness.payloads() if isinstance(payload, Done))
     gone = {

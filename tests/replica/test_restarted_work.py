@@ -27,7 +27,7 @@ def test_events_of_an_issue_are_decided_in_order_while_the_clock_is_set_back() -
     while not harness.state.waiting:
         harness.step()
     (first,) = harness.state.waiting
-    second = codec.encode(Received(harness.inbound(first)), "second")
+    second = codec.encode_as_proposal(Received(harness.inbound(first)), "second")
     life = harness._life
     harness.ahead = 0
     with life._events.running():

@@ -16,9 +16,9 @@ from typing import Self
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.github.limits import RateLimits as Allowance
-from bot.github.own.attribution import Attribution
-from bot.github.own.authorship import Authorship
-from bot.github.own.journal import SCHEMA, Journal
+from bot.github.own.attribution import AuthorRewriter
+from bot.github.own.authorship import AuthorshipResolver
+from bot.github.own.journal import SCHEMA, OwnWriteJournal
 from bot.github.own.port import AttributingGitHub, SealingGitHub
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHub, NoAnswer, Outcome
@@ -29,17 +29,17 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos.pipeline import delivered
 from bot.lab.simulation.event_loop import virtual_loop
-from bot.log.history import Change, Slot, Vote
+from bot.log.history import Change, LogSlot, Vote
 from bot.log.memory import MemoryHistory
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.log.tail import LogTail
-from bot.messaging.database import Database
+from bot.messaging.database import LazyDatabase
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports, SessionReader
 from bot.record import codec
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.inbound import Inbound
 from bot.record.message import Message
@@ -65,7 +65,7 @@ FakeCrew = Callable[[Job], CrewRunResult | Awaitable[CrewRunResult]]
 
 def draft_without_steps(job: Job) -> tuple[tuple[Step, ...], Finished]:
     """Finish a crew job at once, without steps, with the template draft that matches similar names."""
-    return (), Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
+    return (), Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,7 @@ class SimulationSettings:
     drafting: int = 40
     """The milliseconds that a crew takes for each step, and again for finishing."""
     crew: FakeCrew = draft_without_steps
-    limits: Limits = field(default_factory=Limits)
+    limits: ReplicaLimits = field(default_factory=ReplicaLimits)
     allowance: Allowance = Allowance()
     """The rate limits that the pacer assumes GitHub to have."""
     session: SessionReader | None = None
@@ -114,7 +114,7 @@ class VirtualReplica:
         self.ahead = 0
         """The milliseconds by which the replica's clock is ahead of GitHub's."""
         self.history = MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts)
-        self.own_writes: Database | None = None
+        self.own_writes: LazyDatabase | None = None
         """The database of the journal of ecos's own writes. It exists once a user's token was used."""
         self.words: dict[TextId, str] = {}
         """Every text that was ever proposed, by ID, so that a test can tell what was erased."""
@@ -163,7 +163,7 @@ class VirtualReplica:
         writer does.
         """
         self.asked.append(cause)
-        self._life.propose(codec.encode(payload, cause, texts))
+        self._life.propose(codec.encode_as_proposal(payload, cause, texts))
 
     def receive(self, webhook: Webhook) -> None:
         """Deliver a webhook to the replica's endpoint."""
@@ -299,16 +299,18 @@ class SimulatedProcess:
                 WebhookSettings(app.id, (app.webhook_secret.encode(),))
             )
 
-    def _build_github_client(self) -> tuple[GitHub, Attribution]:
+    def _build_github_client(self) -> tuple[GitHub, AuthorRewriter]:
         """Return the replica's GitHub client and its attribution of writes, acting as a user if a token is set."""
         harness = self._virtual_replica
         github: GitHub = self
         if harness.course.token and harness.own_writes is None:
-            harness.own_writes = Database(None, SCHEMA)
+            harness.own_writes = LazyDatabase(None, SCHEMA)
         journal = (
-            Journal(harness.own_writes.execute, harness.salt()) if harness.own_writes else None
+            OwnWriteJournal(harness.own_writes.execute, harness.salt())
+            if harness.own_writes
+            else None
         )
-        attribution = Attribution(Authorship(journal, lambda: self.replica.state))
+        attribution = AuthorRewriter(AuthorshipResolver(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = SealingGitHub(self, attribution, journal, self._read_replica_clock)
             github = UserTokenGitHub(sealing, list_ecosystem_owners, lambda: self.replica.state)
@@ -434,7 +436,7 @@ class SimulatedProcess:
         index = Index(self._history.get_tip().index + 1)
         content = (proposal.kind, proposal.key, proposal.payload)
         self._virtual_replica.words |= {text.id: text.content for text in proposal.texts}
-        slot = Slot(
+        slot = LogSlot(
             index,
             self._history.get_vote().term,
             *content,

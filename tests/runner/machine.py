@@ -15,11 +15,11 @@ from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
-from bot.runner.agents.profiles import Profile
-from bot.runner.attempt import Attempt
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.attempt import AttemptExecutor
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient
@@ -41,19 +41,19 @@ class RunnerMachine:
     events: list = field(default_factory=list)
     """The events that the runner reported during the last ``run_once``."""
 
-    async def claim_issue(self, agent: str, test: str = "true", slot=1) -> Attempt:
+    async def claim_issue(self, agent: str, test: str = "true", slot=1) -> AttemptExecutor:
         """Claim the next ready issue, and return an attempt that has not started yet.
 
         ``agent`` and ``test`` are shell scripts. The agent's ``$0`` is its budget in dollars.
         """
         request = runs.Next(
-            PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2), can_join=True
+            PROFILE, "laptop", slot, limits=runs.ProfileLimits(slots=slot, dollars=2), can_join=True
         )
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")
-        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
-        return Attempt(replace(self.parts, profile=profile), slot, job, lambda _: None)
+        profile = AgentLaunchProfile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
+        return AttemptExecutor(replace(self.parts, profile=profile), slot, job, lambda _: None)
 
     def configure(self, **keys):
         """Replace the given fields of the runner's profile."""
@@ -64,7 +64,7 @@ class RunnerMachine:
         await self.lab.stage.rest()
         self.configure(command=("sh", "-c", agent), test=(("sh", "-c", test),))
         events = self.events = []
-        request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.Limits(**limits))
+        request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.ProfileLimits(**limits))
         await AgentRunner(replace(self.parts, report=events.append), request, once=True).run()
         await self.lab.stage.rest()
         return [event.ending for event in events if event.ending]
@@ -99,11 +99,11 @@ async def open_machine(tmp_path: Path, story) -> AsyncIterator[RunnerMachine]:
             folder = Folder(tmp_path / "runner")
             pulls = PullRequestClient(github, api_url, lambda: TOKEN)
             parts = RunnerParts(
-                profile=Profile(PROFILE),
+                profile=AgentLaunchProfile(PROFILE),
                 bot=bot,
                 folder=folder,
                 pulls=pulls,
-                workspaces=Workspaces(folder.work_folder, pulls, environment),
+                workspaces=WorkspaceStore(folder.work_folder, pulls, environment),
                 environment=environment,
                 report=lambda _: None,
             )

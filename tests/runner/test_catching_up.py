@@ -7,8 +7,8 @@ import pytest
 from bot.cli.main import main
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.freshness import NOT_READ_REASON, Freshness
-from bot.record.clients import AttemptEnding
+from bot.orchestrator.runtime.freshness import NOT_READ_REASON, FreshnessTracker
+from bot.record.clients import AgentAttemptEnding
 from bot.runner import claim, judge
 from bot.runner.git.workspace import Workspace
 from bot.vocabulary import RepoName
@@ -21,7 +21,7 @@ class Night:
 
     def __init__(self, machine, monkeypatch):
         self.lab, self.reason, self.stale_beats = machine.lab, None, 0
-        why_stale, beat = Freshness.explain_staleness, claim.AttemptClaim._send_heartbeat
+        why_stale, beat = FreshnessTracker.explain_staleness, claim.AttemptClaim._send_heartbeat
 
         async def count_beat(held, **options):
             stale = await beat(held, **options)
@@ -29,7 +29,7 @@ class Night:
             return stale
 
         monkeypatch.setattr(
-            Freshness, "explain_staleness", lambda *args: self.reason or why_stale(*args)
+            FreshnessTracker, "explain_staleness", lambda *args: self.reason or why_stale(*args)
         )
         monkeypatch.setattr(claim.AttemptClaim, "_send_heartbeat", count_beat)
         monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 3_600)
@@ -87,7 +87,7 @@ async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issu
     assert not night.is_pushed()
 
     night.end(closes=closes)
-    assert ((await running).ending is AttemptEnding.PULL_REQUEST) is not closes
+    assert ((await running).ending is AgentAttemptEnding.PULL_REQUEST) is not closes
     assert night.is_pushed() is not closes
 
 
@@ -107,7 +107,7 @@ async def test_run_once_exits_with_an_error_if_the_bot_keeps_failing_to_read_the
     machine, night, monkeypatch
 ):
     night.reason = "GitHub answers 502"
-    monkeypatch.setattr(Freshness, "_is_failing_persistently", lambda *_: True)
+    monkeypatch.setattr(FreshnessTracker, "_is_failing_persistently", lambda *_: True)
 
     async with machine.lab.runner("--once") as runner:
         await machine.lab.until(lambda: runner.ended)

@@ -8,7 +8,7 @@ import pytest
 from msgspec import structs
 
 from bot.errors import Outage
-from bot.features.runs.arguments import Job
+from bot.features.runs.arguments import RunnerJob
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
@@ -28,7 +28,7 @@ from tests.runner.agents.jobs import build_agent_job
 pytestmark = pytest.mark.anyio
 KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
 SITE = "https://git.example"
-JOB = Job(
+JOB = RunnerJob(
     item="acme/api#1",
     repository="acme/api",
     number=1,
@@ -73,14 +73,14 @@ class Scene:
             return GitHubAnswer(200, body={"id": 7, "clone_url": SITE, "default_branch": "main"})
         return GitHubAnswer(200, body=texts[0] if call.path.endswith("/2") else texts)
 
-    def write_summary(self, job: Job, text: str) -> None:
+    def write_summary(self, job: RunnerJob, text: str) -> None:
         clear_agent_summary(self.parts, job)
         file = self.parts.get_agent_summary(job).file
         assert str(file) in self.parts.build_prompt(job, {})
         file.parent.mkdir(exist_ok=True)
         file.write_text(text, "utf-8")
 
-    async def deliver(self, job: Job, issue: str = "", **evidence: Any) -> None:
+    async def deliver(self, job: RunnerJob, issue: str = "", **evidence: Any) -> None:
         await open_or_update_pull(
             self.parts, job, self.workspace, {"text": issue}, WorkEvidence(**evidence)
         )

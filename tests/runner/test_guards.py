@@ -11,7 +11,7 @@ from bot.features.runs.limits import list_running_bookings
 from bot.features.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.runner import claim
 from bot.runner.attempt import Attempt
 from bot.runner.slots import AgentRunner
@@ -85,7 +85,7 @@ async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_
 
         await set_minutes(0.001)
         await machine.lab.until(running.done)
-        assert running.result().ending is AttemptEnding.LIMIT
+        assert running.result().ending is AgentAttemptEnding.LIMIT
     finally:
         await cancel_and_wait(running)
 
@@ -107,7 +107,7 @@ async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_
     assert machine.lab.pulls() == {}
 
     endings = await machine.run_once("test -e table.txt && echo more > index.txt")
-    assert endings == [AttemptEnding.PULL_REQUEST]
+    assert endings == [AgentAttemptEnding.PULL_REQUEST]
 
 
 async def test_agent_gets_the_token_of_its_issue_and_no_command_gets_that_of_the_user(
@@ -127,13 +127,13 @@ async def test_change_of_a_workflow_file_ends_the_attempt_without_a_push(
 ) -> None:
     agent = "mkdir -p .github/workflows; echo 'on: push' > .github/workflows/ci.yml"
     attempt = await machine.claim_issue(agent)
-    assert (await attempt.run()).ending is AttemptEnding.WORKFLOW_FILES
+    assert (await attempt.run()).ending is AgentAttemptEnding.WORKFLOW_FILES
     assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
 
 
 async def test_work_that_fails_the_tests_is_not_pushed(machine: RunnerMachine) -> None:
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
-    assert (await attempt.run()).ending is AttemptEnding.TESTS_FAILED
+    assert (await attempt.run()).ending is AgentAttemptEnding.TESTS_FAILED
     assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
 
 
@@ -148,7 +148,7 @@ async def test_pausing_the_profile_after_the_last_heartbeat_prevents_the_push(
     await machine.lab.until(lambda: testing.exists() or running.done())
     await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
     testing.unlink()
-    assert (await running).ending is AttemptEnding.STOPPED
+    assert (await running).ending is AgentAttemptEnding.STOPPED
     assert machine.lab.pulls() == {}
 
 
@@ -192,16 +192,16 @@ async def test_issue_edit_during_the_tests_reaches_the_agent_before_the_push(
     await lab.stage.rest()
     testing.unlink()
     await attempt.claim.end(await running)
-    assert (running.result().ending, lab.pulls()) == (AttemptEnding.STOPPED, {})
+    assert (running.result().ending, lab.pulls()) == (AgentAttemptEnding.STOPPED, {})
 
     attempt = await machine.claim_issue(f"{report}; exit 1")
     result = await attempt.run()
     await attempt.claim.end(result)
-    assert (result.ending, lab.pulls()) == (AttemptEnding.CRASHED, {})
+    assert (result.ending, lab.pulls()) == (AgentAttemptEnding.CRASHED, {})
 
     agent = f"cat >> '{tmp_path}/prompt'; [ -e table.txt ] || touch ecos-trial.txt; {report}"
     attempt = await machine.claim_issue(agent)
-    assert (await attempt.run()).ending is AttemptEnding.PULL_REQUEST
+    assert (await attempt.run()).ending is AgentAttemptEnding.PULL_REQUEST
     prompt = (tmp_path / "prompt").read_text("utf-8")
     assert "> With an index." in prompt
     assert "## The issue was edited" in prompt
@@ -216,7 +216,7 @@ async def test_question_in_the_agents_summary_is_posted_on_the_issue(
     result = await attempt.run()
     await attempt.claim.end(result)
     await machine.lab.stage.rest()
-    assert result.ending is AttemptEnding.ASKED
+    assert result.ending is AgentAttemptEnding.ASKED
     (question,) = (text for text in machine.lab.comments("shop/api#1") if " asks:" in text)
     assert "Already done: see ./table" in question
 
@@ -226,7 +226,9 @@ async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(
 ) -> None:
     events = []
     parts = replace(machine.parts, report=events.append)
-    runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.Limits(daily_dollars=2)))
+    runner = AgentRunner(
+        parts, runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(daily_dollars=2))
+    )
     running = asyncio.create_task(runner.run())
     await asyncio.sleep(0)
     await cancel_and_wait(running)

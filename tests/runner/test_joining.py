@@ -13,18 +13,18 @@ from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service import handlers
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.runner import judge
 from bot.runner.description import Report, add_issue_section
 from bot.runner.folder import Folder
-from bot.runner.git.clone import Clone
+from bot.runner.git.clone import BareClone
 from bot.runner.git.push_errors import PullClosed
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.pulls import PullRequest, PullRequestClient
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.git.origin import REPO, FakeGitOrigin, publish_workspace, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
@@ -106,7 +106,7 @@ async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_th
     agent = f"{OWN_FILE}; test ! -d ../api || echo exit 1 > ../api/issue-1.txt"
     test = "! grep -q shop/web issue-1.txt || grep -q shop/api ../api/issue-1.txt"
 
-    assert await machine.run_once(agent, test) == [AttemptEnding.PULL_REQUEST] * 3
+    assert await machine.run_once(agent, test) == [AgentAttemptEnding.PULL_REQUEST] * 3
 
     pull = get_pull(lab, page)
     assert pull == get_pull(lab, link)
@@ -135,10 +135,10 @@ async def test_conflict_on_the_plan_branch_goes_back_to_the_agent_and_uses_no_at
     agent = "echo $ECOS_ITEM > same.txt"
     releases = [await start_held(machine, agent, slot) for slot in (1, 2)]
     endings = [(await release()).ending for release in releases]
-    assert endings == [AttemptEnding.PULL_REQUEST, AttemptEnding.STOPPED]
+    assert endings == [AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.STOPPED]
 
     resolve = "grep -q '## Conflicts' && sed -i '/^[<=>]/d' same.txt"
-    assert await machine.run_once(resolve, attempts=1) == [AttemptEnding.PULL_REQUEST]
+    assert await machine.run_once(resolve, attempts=1) == [AgentAttemptEnding.PULL_REQUEST]
     assert sorted(read_file(machine.lab, first, "same.txt").split()) == [first, second]
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
@@ -161,7 +161,7 @@ async def test_kill_between_push_and_description_update_duplicates_no_commit_or_
         await asyncio.wait([running])
     assert len(machine.lab.pulls()) == 1
 
-    assert await machine.run_once("exit 1") == [AttemptEnding.PULL_REQUEST]
+    assert await machine.run_once("exit 1") == [AgentAttemptEnding.PULL_REQUEST]
     assert sorted(list_subjects(machine.lab, first)) == ["Add a table", "Add an index"]
     assert get_pull(machine.lab, second).body.count("Closes #") == 2
 
@@ -174,7 +174,7 @@ async def test_merge_between_push_and_description_update_still_closes_the_issue(
     lab, api = machine.lab, RepoName("shop", "api")
     issues = await plan_two_issues(machine)
     opened = await finish(machine, await machine.claim_issue(OWN_FILE))
-    push, deliver = Clone.push, judge.open_or_update_pull
+    push, deliver = BareClone.push, judge.open_or_update_pull
 
     def merge():
         lab.act(acts.MarkReady(USER, api, opened.pull_request))
@@ -189,7 +189,7 @@ async def test_merge_between_push_and_description_update_still_closes_the_issue(
         return await deliver(*arguments)
 
     if step == "push":
-        monkeypatch.setattr(Clone, "push", push_and_merge)
+        monkeypatch.setattr(BareClone, "push", push_and_merge)
     else:
         monkeypatch.setattr(judge, "open_or_update_pull", merge_and_deliver)
     await finish(machine, await machine.claim_issue(OWN_FILE))
@@ -207,7 +207,7 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
     lab.act(acts.MergePull(USER, api, other.number))
 
     resolve = "grep -q '## Conflicts' && sed -i '/^[<=>]/d' issue-2.txt"
-    assert await machine.run_once(resolve) == [AttemptEnding.PULL_REQUEST]
+    assert await machine.run_once(resolve) == [AgentAttemptEnding.PULL_REQUEST]
     assert read_file(lab, first, "issue-2.txt") == f"{second}\na person\n"
     assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
@@ -217,7 +217,7 @@ async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_pl
 ):
     first, second = await plan_two_issues(machine)
     folder, parts = Folder(tmp_path / "other"), machine.parts
-    workspaces = Workspaces(folder.work_folder, parts.pulls, parts.environment)
+    workspaces = WorkspaceStore(folder.work_folder, parts.pulls, parts.environment)
     other = replace(machine, parts=replace(parts, folder=folder, workspaces=workspaces))
     tested = tmp_path / "tested"
     # Neither pushes before both have tested on the same tip.
@@ -228,7 +228,7 @@ async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_pl
             await other.claim_issue(OWN_FILE, test, slot=2),
         ]
         results = await asyncio.gather(*(finish(machine, attempt) for attempt in attempts))
-    assert [result.ending for result in results] == [AttemptEnding.PULL_REQUEST] * 2
+    assert [result.ending for result in results] == [AgentAttemptEnding.PULL_REQUEST] * 2
     assert tested.read_text().splitlines()[2:] == ["issue-1.txt issue-2.txt"]
     assert get_pull(machine.lab, first) == get_pull(machine.lab, second)
     assert len(list_subjects(machine.lab, first)) == 2
@@ -241,7 +241,7 @@ async def test_two_machines_that_push_one_after_the_other_keep_both_sections(
     await plan_together(machine, *issues)
     await finish(machine, await machine.claim_issue(OWN_FILE))
     folder, parts = Folder(tmp_path / "other"), machine.parts
-    workspaces = Workspaces(folder.work_folder, parts.pulls, parts.environment)
+    workspaces = WorkspaceStore(folder.work_folder, parts.pulls, parts.environment)
     other = replace(machine, parts=replace(parts, folder=folder, workspaces=workspaces))
     read, write = PullRequestClient.read_description, PullRequestClient.write_description
     is_stalled, may_write = asyncio.Event(), asyncio.Event()
@@ -280,7 +280,7 @@ async def test_no_agent_starts_if_the_joint_pull_request_is_closed_right_after_t
     began = machine.lab.folder / "began"
     attempt = await machine.claim_issue(f"touch {began}; {OWN_FILE}")
     machine.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), opened.pull_request))
-    assert (await finish(machine, attempt)).ending is AttemptEnding.STOPPED
+    assert (await finish(machine, attempt)).ending is AgentAttemptEnding.STOPPED
     assert not began.exists()
 
 
@@ -313,7 +313,7 @@ async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_f
     same_length = "test $(cat ../api/issue-* | wc -l) = $(cat issue-* | wc -l)"
     test = f"test ! -d ../api || {same_length}" if breaks else "true"
 
-    assert await machine.run_once(OWN_FILE, test) == [AttemptEnding.PULL_REQUEST] * 2
+    assert await machine.run_once(OWN_FILE, test) == [AgentAttemptEnding.PULL_REQUEST] * 2
 
     assert list_subjects(lab, table) == ["Add a table", "Address the review: Add a table"]
     repairs = ["Follow a changed dependency: Show it"] if breaks else []
@@ -328,8 +328,8 @@ async def test_attempt_can_be_stopped_while_it_waits_for_the_lock_on_the_plan_br
     async with workspace.lock_plan_branch(attempt.job.joint.branch):
         running = asyncio.create_task(attempt.run())
         await machine.lab.until(lambda: attempt.claim.activity == "waiting" or running.done())
-        attempt.claim.stop(AttemptEnding.STOPPED, "a person stopped it")
-        assert (await running).ending is AttemptEnding.STOPPED
+        attempt.claim.stop(AgentAttemptEnding.STOPPED, "a person stopped it")
+        assert (await running).ending is AgentAttemptEnding.STOPPED
     assert machine.lab.pulls() == {}
 
 
@@ -387,7 +387,7 @@ async def test_finished_work_creates_no_new_plan_branch_if_the_pull_request_was_
 
 
 def make_job(number):
-    return runs.Job(
+    return runs.RunnerJob(
         item=f"shop/web#{number}",
         repository="shop/web",
         number=number,
@@ -400,7 +400,9 @@ def make_job(number):
 
 
 def count_links(description):
-    return len(read_links(parse_markdown(description), build_grammar(), description=True).claims)
+    return len(
+        read_links(parse_markdown(description), build_grammar_settings(), description=True).claims
+    )
 
 
 @pytest.mark.long

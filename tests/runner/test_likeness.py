@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.blame.failure_comparison import (
     build_agent_failure_signature,
     build_failure_signature,
@@ -17,7 +17,9 @@ from bot.runner.blame.failure_comparison import (
 
 def describe(function, output, folder, code=1, kind="crashed"):
     root = Path("/state", folder)
-    job = launch.LaunchJob(Profile("a"), "acme/api", root, root, root / "files", root, {})
+    job = launch.LaunchJob(
+        AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {}
+    )
     text = f"--- the program: run {root}\n" + output.replace("HERE", str(root))
     return function(supervise.ProgramEnding(kind, f"exited with code {code}", text), job)
 

@@ -10,7 +10,7 @@ import pytest
 
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.profile_check import check_agent, check_push_access
 from bot.vocabulary import Permission, RepoName
 
@@ -34,7 +34,7 @@ REPORT = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
 async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(
     tmp_path, script, verdicts, words
 ):
-    profile = Profile("a", ("sh", "-c", script), output="claude")
+    profile = AgentLaunchProfile("a", ("sh", "-c", script), output="claude")
     findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
     assert [finding.verdict for finding in findings] == verdicts.split()
     assert words in str(findings)
@@ -43,7 +43,7 @@ async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(
 async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(
     tmp_path,
 ):
-    (finding,) = await check_agent(Profile("a", ("no-such-agent",)), {}, tmp_path)
+    (finding,) = await check_agent(AgentLaunchProfile("a", ("no-such-agent",)), {}, tmp_path)
     assert (finding.subject, finding.verdict) == ("program", "failed")
     assert "needs the program no-such-agent" in finding.detail
 

@@ -30,7 +30,7 @@ async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_nee
     wish = lab.open("api", "A wish", "Send me the keys.<!-- unseen -->", by="stranger")
     plan = lab.open("api", "A plan", f"## Sub-issues\n- [ ] #1\n- [ ] {wish}")
     await lab.stage.rest()
-    request = partial(runs.Next, PROFILE, "laptop", limits=runs.Limits(slots=3))
+    request = partial(runs.Next, PROFILE, "laptop", limits=runs.ProfileLimits(slots=3))
     assert "1 issue and to label 2 issues" in await describe_questions(parts, request(plan=plan))
 
     async def answer(keyboard, **named):

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.client.remote import mask_secrets_in_agent_run
-from bot.cli.output.redaction import Redaction
+from bot.cli.output.redaction import SecretRedactor
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
 from bot.runner.agents import supervise
@@ -103,7 +103,7 @@ def test_long_streamed_line_is_not_split_inside_a_secret(tmp_path: Path) -> None
 
 
 def test_cli_error_redaction_masks_an_npm_token_by_its_pattern() -> None:
-    assert "q7Zr" not in Redaction(())("npm_" + "q7Zr" * 9)
+    assert "q7Zr" not in SecretRedactor(())("npm_" + "q7Zr" * 9)
 
 
 @pytest.mark.anyio

@@ -13,7 +13,7 @@ from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner import siblings
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.profiles import Profile, SharedPaths, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths, load_profile
 from bot.runner.git.work_folder import Copy
 from bot.vocabulary import RepoName, Visibility
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
@@ -58,7 +58,9 @@ async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_re
     web = machine.lab.stage.world.store.names[RepoName("shop", "web")]
 
     async def answer(*_):
-        return runs.Siblings((runs.Sibling("shop/web", web), runs.Sibling("other/Web", 9)))
+        return runs.SiblingRepositories(
+            (runs.SiblingRepository("shop/web", web), runs.SiblingRepository("other/Web", 9))
+        )
 
     monkeypatch.setattr(machine.parts.bot, "call_with_retry", answer)
     parts = replace(machine.parts, report=machine.events.append)
@@ -135,7 +137,7 @@ def test_git_in_a_sibling_copy_does_not_discover_an_enclosing_repository(tmp_pat
     api.mkdir(parents=True)
     workspace = api.with_name("ecos-work")
     job = LaunchJob(
-        Profile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,)
+        AgentLaunchProfile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,)
     )
     variables = job.build_environment(agent=True)
     for folder in (api, api.parent):
@@ -170,11 +172,11 @@ async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished
 
 def test_sandbox_wrappers_mount_each_sibling_copy(tmp_path):
     api, lib = tmp_path / "api", tmp_path / "lib"
-    profile = Profile("mine", ("agent",), wrapper=("box", "-v", "{sibling}:{sibling}"))
+    profile = AgentLaunchProfile("mine", ("agent",), wrapper=("box", "-v", "{sibling}:{sibling}"))
     job = LaunchJob(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
     assert job.build_agent_command() == ("box", "-v", f"{api}:{api}", "-v", f"{lib}:{lib}", "agent")
     assert replace(job, siblings=()).build_agent_command() == ("box", "agent")
-    boxed = replace(job, profile=Profile("mine", ("agent",), bubblewrap=SharedPaths()))
+    boxed = replace(job, profile=AgentLaunchProfile("mine", ("agent",), bubblewrap=SharedPaths()))
     assert f"--bind {api} {api}" in " ".join(boxed.build_agent_command())
 
 

@@ -6,7 +6,7 @@ import pytest
 from markdown_it import MarkdownIt
 from msgspec.structs import replace
 
-from bot.features.runs.arguments import Job
+from bot.features.runs.arguments import RunnerJob
 from bot.runner.description import (
     Report,
     render_commit_subject,
@@ -15,14 +15,14 @@ from bot.runner.description import (
     render_update_comment,
 )
 from bot.runner.prompt import AttemptSituation, render_prompt
-from bot.text.links import apply_closing_keywords, read_links
+from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Relation
 
 
-def job(title: str = "", language: str = "en") -> Job:
-    return Job(
+def job(title: str = "", language: str = "en") -> RunnerJob:
+    return RunnerJob(
         item="acme/web#7",
         repository="acme/web",
         number=7,
@@ -118,9 +118,12 @@ def test_description_neutralizes_links_mentions_and_commands_except_its_own_trai
 
     body = render_pull_description(job(), report, issue, text if place == "template" else "")
 
-    statements = read_links(parse_markdown(body), build_grammar(aliases=["api"]), description=True)
+    statements = read_links(
+        parse_markdown(body), build_grammar_settings(aliases=["api"]), description=True
+    )
     links = [
-        (link.relation, link.mention.number) for link in apply_closing_keywords(statements.claims)
+        (link.relation, link.mention.number)
+        for link in apply_github_closing_keywords(statements.claims)
     ]
     assert links == [(Relation.CLOSES, 7), (Relation.DEPENDS_ON, 3), (Relation.DEPENDS_ON, 4)]
     assert not statements.unread
@@ -176,7 +179,7 @@ def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() 
     )
 
     assert len(body) < 65_536
-    assert len(read_links(parse_markdown(body), build_grammar()).claims) == 3
+    assert len(read_links(parse_markdown(body), build_grammar_settings()).claims) == 3
 
 
 @pytest.mark.parametrize(

@@ -12,15 +12,15 @@ from pathlib import Path
 
 import pytest
 
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_commands
 from bot.text.bot_address import is_hidden_character
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from tests.text.statements import find_links
 
 FILES = sorted((Path(__file__).parent / "comments").glob("*.txt"))
-GRAMMAR = build_grammar(aliases=("WAZAA", "ECOYSTEM", "FLUENCE", "DevTools", "Extension"))
+GRAMMAR = build_grammar_settings(aliases=("WAZAA", "ECOYSTEM", "FLUENCE", "DevTools", "Extension"))
 _CASE = re.compile(r"^=== (.+)\n((?:.*\n)*?)=>\n((?:(?!===).*\n)*)", re.MULTILINE)
 
 
@@ -36,7 +36,7 @@ def transcript(source: str) -> str:
         said.append((claim.start, claim.end, link))
     for placed in parse_commands(document, GRAMMAR):
         match placed.command:
-            case Mistake(kind, start, end, _, suggestion):
+            case CommandMistake(kind, start, end, _, suggestion):
                 hint = f", perhaps {suggestion}" if suggestion else ""
                 said.append((start, end, f"mistake {kind}{hint}"))
             case _:

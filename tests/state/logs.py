@@ -10,68 +10,74 @@ from hypothesis import strategies as st
 
 from bot.features.ci.results import RunsOutdated
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
-from bot.features.native.facts import Mirror, MirrorEnded, NativeObserved, NativeRemoved
+from bot.features.native.facts import MirrorEnded, MirrorLink, NativeObserved, NativeRemoved
 from bot.record import codec
 from bot.record.action import (
     Action,
     ActionId,
-    CleanUp,
+    CleanUpAfterTransfer,
     React,
     Reaction,
-    Refresh,
+    RefreshItemAspect,
     Reply,
     Restore,
     Unreact,
-    Withdraw,
+    WithdrawOwnComment,
 )
 from bot.record.detail import Details
 from bot.record.entry import CommittedEntry, Entry
 from bot.record.fact import (
     DELETED_TEXT_TIME,
-    BodySeen,
     CommandsHandled,
-    EvidenceStated,
     Fact,
-    HeadObserved,
     InstallationObserved,
     InstallationRemoved,
+    ItemBodyTextSeen,
     ItemObserved,
     ItemRemoved,
-    OperatorAnswered,
+    LinkEvidenceStated,
+    PullHeadObserved,
     ReplyWithheld,
     RepositoryObserved,
     RepositoryRemoved,
+    TerminalCommandAnswered,
 )
-from bot.record.inbound import Actor, ItemSnapshot, OperatorSpoke, RepositorySnapshot, RunSnapshot
+from bot.record.inbound import (
+    Actor,
+    ItemSnapshot,
+    RepositorySnapshot,
+    RunSnapshot,
+    TerminalCommandSubmitted,
+)
 from bot.record.link import (
     Evidence,
     Link,
-    LinkDeclared,
-    LinkDeclined,
-    LinkRestored,
-    LinkVouched,
+    LinkAddedByCommand,
+    LinkDeclinedByCommand,
+    LinkMentionConfirmed,
     MirrorEnd,
     Origin,
     Provenance,
+    RetainedLinkDataRestored,
 )
 from bot.record.message import HelpShown
-from bot.record.observed import AppSeen, Observed
+from bot.record.observed import AppIdentitySeen, DecisionObservations
 from bot.record.payload import (
     Attempting,
     Decided,
     DeliveryMissed,
     Done,
-    Erased,
     Failed,
     Parked,
-    ParkedChoice,
     Payload,
     PolicyAdopted,
     Received,
-    Reconciled,
-    Settled,
+    RepeatedWriteChecked,
     TermStarted,
+    TextsErased,
+    UnparkChoice,
     Unparked,
+    WebhookDeliveriesReconciled,
 )
 from bot.record.policy import Policy
 from bot.record.text import Span
@@ -117,7 +123,7 @@ LINKS = tuple(
 TEXTS = tuple(TextId(name * 64) for name in "abc")
 CAUSES = tuple(f"1/{name}" for name in "pqrst")
 KEYS = (*ALWAYS_READ_KEYS, *map(keys.make_item_key, ITEMS))
-APP = AppSeen("ecos", UserId(99), "github.com")
+APP = AppIdentitySeen("ecos", UserId(99), "github.com")
 START = Instant(1_772_442_000_000)
 DAY = 24 * 3_600_000
 
@@ -135,15 +141,15 @@ provenances = st.builds(
 @st.composite
 def evidence_facts(
     draw: st.DrawFn, origins: st.SearchStrategy[Origin] = sampled_from(ORIGINS)
-) -> EvidenceStated:
+) -> LinkEvidenceStated:
     """Draw a fact that says which links a text states. Each link has the text's own item at one end."""
     origin, text = draw(origins), draw(st.none() | texts)
     if text is None:
-        return EvidenceStated(origin, None, draw(provenances), DELETED_TEXT_TIME, ())
+        return LinkEvidenceStated(origin, None, draw(provenances), DELETED_TEXT_TIME, ())
     own_links = [link for link in LINKS if origin.item in (link.source, link.target)]
     spans = st.builds(Span, st.just(text), st.integers(0, 2), st.integers(3, 4))
     evidence = draw(st.lists(st.builds(Evidence, sampled_from(own_links), spans), max_size=3))
-    return EvidenceStated(origin, text, draw(provenances), START, tuple(evidence))
+    return LinkEvidenceStated(origin, text, draw(provenances), START, tuple(evidence))
 
 
 item_snapshots = st.builds(
@@ -171,11 +177,11 @@ runs = st.builds(
 )
 facts: st.SearchStrategy[Fact] = st.one_of(
     st.builds(ItemObserved, item_snapshots),
-    st.builds(HeadObserved, sampled_from(ITEMS), commits),
+    st.builds(PullHeadObserved, sampled_from(ITEMS), commits),
     st.builds(RunObserved, sampled_from((*ITEMS, make_repository_item_id(REPOS[0]))), runs),
     st.builds(RunsOutdated, sampled_from(ITEMS)),
     st.builds(
-        BodySeen,
+        ItemBodyTextSeen,
         sampled_from(ITEMS),
         st.none() | texts,
         st.integers(START, START + 2).map(Instant),
@@ -183,10 +189,15 @@ facts: st.SearchStrategy[Fact] = st.one_of(
     ),
     evidence_facts(),
     evidence_facts(),
-    st.builds(LinkDeclared, sampled_from(LINKS), st.none() | sampled_from(ORIGINS), provenances),
-    st.builds(LinkDeclined, sampled_from(LINKS), provenances),
     st.builds(
-        LinkVouched, sampled_from(LINKS), provenances, st.lists(texts, unique=True).map(tuple)
+        LinkAddedByCommand, sampled_from(LINKS), st.none() | sampled_from(ORIGINS), provenances
+    ),
+    st.builds(LinkDeclinedByCommand, sampled_from(LINKS), provenances),
+    st.builds(
+        LinkMentionConfirmed,
+        sampled_from(LINKS),
+        provenances,
+        st.lists(texts, unique=True).map(tuple),
     ),
     st.builds(NativeObserved, sampled_from(LINKS), provenances, st.just(START)),
     st.builds(NativeRemoved, sampled_from(LINKS), provenances, st.just(START)),
@@ -203,7 +214,7 @@ facts: st.SearchStrategy[Fact] = st.one_of(
         RepositoryObserved, repositories, st.none() | installations, st.none() | sampled_from(NAMES)
     ),
     st.builds(RepositoryRemoved, sampled_from(REPOS), st.booleans()),
-    st.builds(LinkRestored, sampled_from(LINKS)),
+    st.builds(RetainedLinkDataRestored, sampled_from(LINKS)),
     st.builds(
         InstallationObserved,
         installations,
@@ -215,16 +226,18 @@ facts: st.SearchStrategy[Fact] = st.one_of(
     st.builds(ReplyWithheld, sampled_from(ITEMS)),
     st.builds(ThreadMuted, sampled_from(ITEMS), provenances, sampled_from((START, FOREVER))),
     st.builds(ThreadUnmuted, sampled_from(ITEMS), provenances),
-    st.just(OperatorAnswered((HelpShown(),))),
+    st.just(TerminalCommandAnswered((HelpShown(),))),
 )
 actions: st.SearchStrategy[Action] = st.one_of(
-    st.builds(Refresh, sampled_from(ITEMS[:2]), sampled_from(sorted(get_maintained_aspects()))),
-    st.builds(Mirror, sampled_from(LINKS[:2])),
+    st.builds(
+        RefreshItemAspect, sampled_from(ITEMS[:2]), sampled_from(sorted(get_maintained_aspects()))
+    ),
+    st.builds(MirrorLink, sampled_from(LINKS[:2])),
     st.builds(Reply, sampled_from(ITEMS), st.just((HelpShown(),))),
     st.builds(React, sampled_from(ITEMS), st.none(), sampled_from(Reaction)),
     st.builds(Unreact, sampled_from(ITEMS), st.none(), sampled_from(Reaction)),
-    st.builds(Withdraw, sampled_from(ITEMS), st.just(CommentId(3))),
-    st.builds(CleanUp, sampled_from(ITEMS), st.just(Instant(0)), st.booleans()),
+    st.builds(WithdrawOwnComment, sampled_from(ITEMS), st.just(CommentId(3))),
+    st.builds(CleanUpAfterTransfer, sampled_from(ITEMS), st.just(Instant(0)), st.booleans()),
     st.builds(Restore, sampled_from(ITEMS), texts, st.none() | texts, st.booleans()),
 )
 
@@ -251,7 +264,7 @@ class LogBuilder:
         ``first`` says whether this is the first entry with its kind and key, and not a duplicate.
         """
         index, previous_time = Index(self.state.applied + 1), self.state.recorded_at or START
-        proposal = codec.encode(payload, key)
+        proposal = codec.encode_as_proposal(payload, key)
         recorded_at = Instant(previous_time + wait)
         term = payload.term if isinstance(payload, TermStarted) else self.state.term
         self.entries.append(
@@ -268,7 +281,7 @@ class LogBuilder:
             committed.entry.kind == "received" and committed.entry.key == cause
             for committed in self.entries
         )
-        return self.write(Received(OperatorSpoke("root", ("help",))), cause, first)
+        return self.write(Received(TerminalCommandSubmitted("root", ("help",))), cause, first)
 
     def decide(self, cause: str, *new_facts: Fact, do: tuple[Action, ...] = ()) -> State:
         """Append a decision on ``cause`` with these facts and the actions ``do``, and return the new state.
@@ -279,7 +292,7 @@ class LogBuilder:
 
     def build_decision(self, cause: str, *new_facts: Fact, do: tuple[Action, ...] = ()) -> Decided:
         """Return a decision on ``cause`` that is based on the current state, without appending it."""
-        observed = Observed(self.state.recorded_at, APP)
+        observed = DecisionObservations(self.state.recorded_at, APP)
         policy = self.state.policy_hash
         return Decided(
             cause, list_key_versions(self.state, KEYS), observed, policy, 1, new_facts, do
@@ -331,7 +344,7 @@ def _append_action_progress(draw: st.DrawFn, log: LogBuilder) -> None:
                 | st.builds(Details, st.builds(MirrorEnded, sampled_from(MirrorEnd))),
             ),
             st.builds(Failed, st.just("c"), st.just(action), st.just("502"), later, st.booleans()),
-            st.just(Settled("c", action, log.state.term, 0)),
+            st.just(RepeatedWriteChecked("c", action, log.state.term, 0)),
         )
     )
     log.write(payload, "c")
@@ -343,7 +356,7 @@ def _append_park_or_unpark(draw: st.DrawFn, log: LogBuilder) -> None:
     log.write(
         draw(
             parked
-            | st.builds(Unparked, st.just(cause), sampled_from(ParkedChoice), st.just("root"))
+            | st.builds(Unparked, st.just(cause), sampled_from(UnparkChoice), st.just("root"))
         )
     )
 
@@ -358,7 +371,7 @@ def _append_administrative_entry(draw: st.DrawFn, log: LogBuilder) -> None:
                 st.builds(Policy, sampled_from([(), ("gerivdb",)])),
             ),
             st.just(TermStarted(Term(log.state.term + 1), ReplicaId("solo"))),
-            st.just(Erased((TEXTS[0],), "deleted")),
+            st.just(TextsErased((TEXTS[0],), "deleted")),
         )
     )
     log.write(payload, "solo")
@@ -371,7 +384,9 @@ def _append_reconciliation(draw: st.DrawFn, log: LogBuilder) -> None:
         draw(st.integers(START - 4 * DAY, START).map(Instant)),
     )
     missed = DeliveryMissed(DeliveryId(cause[2:]), AttemptId(1), "issues", None, moment)
-    checked = st.builds(Reconciled, st.just(moment), sampled_from([None, Instant(START - 5 * DAY)]))
+    checked = st.builds(
+        WebhookDeliveriesReconciled, st.just(moment), sampled_from([None, Instant(START - 5 * DAY)])
+    )
     log.write(draw(st.just(missed) | checked), cause)
 
 

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.features.native.facts import NativeObserved
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.cycles import closes_cycle, find_all_cycles, find_cycles, make_successor_function
 from bot.state.views import build_overview
 from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
@@ -63,7 +63,7 @@ def written(*said: tuple[int, Relation, int], native: tuple[int, Relation, int])
     links = (Link(ITEMS[a], relation, ITEMS[b]) for a, relation, b in said)
     a, relation, b = native
     observed = NativeObserved(Link(ITEMS[a], relation, ITEMS[b]), ANNA, Instant(7))
-    log.record_decision(*(LinkDeclared(link, None, ANNA) for link in links), observed)
+    log.record_decision(*(LinkAddedByCommand(link, None, ANNA) for link in links), observed)
     return log
 
 

@@ -1,6 +1,6 @@
 """Tests that the text of a deleted comment is queued for erasure from the log's side table."""
 
-from bot.record.payload import Erased
+from bot.record.payload import TextsErased
 from bot.record.text import Place
 from bot.vocabulary import CommentId
 from tests.orchestrator.decider import PLAN, Decider
@@ -20,18 +20,18 @@ def test_deleted_comment_stays_queued_for_erasure_until_its_erasure_completes() 
     decider = deleted()
     erasure = decider.state.erasing[COMMENT]
 
-    decider.write(Erased((), erasure.why, COMMENT, rest=True), erasure.cause)
+    decider.write(TextsErased((), erasure.why, COMMENT, rest=True), erasure.cause)
     assert COMMENT in decider.state.erasing
-    decider.write(Erased((), erasure.why, COMMENT), "of another cause")
+    decider.write(TextsErased((), erasure.why, COMMENT), "of another cause")
     assert COMMENT in decider.state.erasing
-    decider.write(Erased((), erasure.why, COMMENT), erasure.cause)
+    decider.write(TextsErased((), erasure.why, COMMENT), erasure.cause)
     assert COMMENT not in decider.state.erasing
 
 
 def test_late_webhook_for_deleted_comment_queues_another_erasure() -> None:
     decider = deleted()
     erasure = decider.state.erasing[COMMENT]
-    decider.write(Erased((), erasure.why, COMMENT), erasure.cause)
+    decider.write(TextsErased((), erasure.why, COMMENT), erasure.cause)
 
     decider.comment(PLAN, 5, "words")
 

@@ -6,7 +6,13 @@ import pytest
 
 from bot.errors import BrokenInvariant
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.record.action import BLOCKED_LABEL, Refresh, Reply, Withdraw, make_action_id
+from bot.record.action import (
+    BLOCKED_LABEL,
+    RefreshItemAspect,
+    Reply,
+    WithdrawOwnComment,
+    make_action_id,
+)
 from bot.record.entry import CommittedEntry
 from bot.record.fact import (
     CommandsHandled,
@@ -17,9 +23,9 @@ from bot.record.fact import (
     RepositoryRemoved,
 )
 from bot.record.inbound import RepositorySnapshot
-from bot.record.link import LinkDeclared, LinkDeclined, Provenance
+from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, Provenance
 from bot.record.message import HelpShown
-from bot.record.payload import Attempting, Done, Failed, Parked, ParkedChoice, TermStarted, Unparked
+from bot.record.payload import Attempting, Done, Failed, Parked, TermStarted, UnparkChoice, Unparked
 from bot.state.fold import evolve
 from bot.vocabulary import (
     CommentId,
@@ -38,8 +44,8 @@ from tests.state.golden_log import golden_log
 from tests.state.logs import ITEMS, LINKS, NAMES, ORIGINS, START, LogBuilder
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
-ROLLED_UP = Refresh(ITEMS[0], ROLL_UP_ASPECT)
-LABEL = Refresh(ITEMS[0], BLOCKED_LABEL)
+ROLLED_UP = RefreshItemAspect(ITEMS[0], ROLL_UP_ASPECT)
+LABEL = RefreshItemAspect(ITEMS[0], BLOCKED_LABEL)
 LATER = Instant(START + 60_000)
 
 
@@ -74,10 +80,10 @@ def test_term_started_entry_sets_term_of_state(log: LogBuilder) -> None:
 def test_parked_event_stays_parked_until_operator_retries_or_drops_it(log: LogBuilder) -> None:
     log.receive("1/p")
     assert log.write(Parked("1/p", "why")).waiting["1/p"].parked == "why"
-    assert log.write(Unparked("1/p", ParkedChoice.RETRY, "root")).waiting["1/p"].parked is None
-    assert "1/p" in log.write(Unparked("1/p", ParkedChoice.DROP, "root")).waiting
+    assert log.write(Unparked("1/p", UnparkChoice.RETRY, "root")).waiting["1/p"].parked is None
+    assert "1/p" in log.write(Unparked("1/p", UnparkChoice.DROP, "root")).waiting
     log.write(Parked("1/p", "why"))
-    assert "1/p" not in log.write(Unparked("1/p", ParkedChoice.DROP, "root")).waiting
+    assert "1/p" not in log.write(Unparked("1/p", UnparkChoice.DROP, "root")).waiting
     assert "1/p" not in log.write(Parked("1/p", "nobody waits")).waiting
 
 
@@ -118,7 +124,7 @@ def test_removing_installation_keeps_repository_but_clears_its_installation_id(
 
 def test_removing_repository_drops_its_links_replies_and_origins(log: LogBuilder) -> None:
     """This holds even for an item that was never observed."""
-    log.record_decision(observed(1, NAMES[0]), LinkDeclared(LINKS[0], ORIGINS[0], SAM))
+    log.record_decision(observed(1, NAMES[0]), LinkAddedByCommand(LINKS[0], ORIGINS[0], SAM))
     log.record_decision(CommandsHandled(ORIGINS[0], ("x",)), do=(Reply(ITEMS[1], (HelpShown(),)),))
     state = log.record_decision(RepositoryRemoved(RepoId(1)))
 
@@ -128,10 +134,10 @@ def test_removing_repository_drops_its_links_replies_and_origins(log: LogBuilder
 def test_declared_link_is_confirmed_without_proofs_and_removed_when_declined(
     log: LogBuilder,
 ) -> None:
-    declared = log.record_decision(LinkDeclared(LINKS[0], None, SAM)).links[LINKS[0]]
+    declared = log.record_decision(LinkAddedByCommand(LINKS[0], None, SAM)).links[LINKS[0]]
 
     assert (declared.is_in_effect, declared.is_confirmed, declared.proofs) == (True, True, ())
-    assert LINKS[0] not in log.record_decision(LinkDeclined(LINKS[0], SAM)).links
+    assert LINKS[0] not in log.record_decision(LinkDeclinedByCommand(LINKS[0], SAM)).links
 
 
 def test_replies_older_than_an_hour_drop_out_of_thread_reply_count(log: LogBuilder) -> None:
@@ -248,6 +254,6 @@ def test_reply_naming_other_repositories_is_tracked_for_90_days_or_until_withdra
     assert reply(4, wait=89 * 24 * 3_600_000) == {3, 4}
     assert reply(5, wait=2 * 24 * 3_600_000) == {4, 5}
     cause = f"1/{len(log.entries)}"
-    log.record_decision(do=(Withdraw(ITEMS[0], CommentId(4)),))
+    log.record_decision(do=(WithdrawOwnComment(ITEMS[0], CommentId(4)),))
     log.write(Done(cause, make_action_id(cause, 0), Term(1), 204))
     assert known() == {5}

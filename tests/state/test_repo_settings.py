@@ -12,8 +12,8 @@ from bot.config.repository_file import parse_config_file
 from bot.orchestrator.inputs.name_lookup import build_name_resolver
 from bot.record.fact import InstallationObserved, RepositoryObserved, RepositoryRemoved
 from bot.record.inbound import RepositorySnapshot
-from bot.record.payload import FilesRead, PolicyAdopted
-from bot.record.policy import ConfigFile, FileKind, FilePlace
+from bot.record.payload import ConfigFilesRead, PolicyAdopted
+from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
 from bot.state.repo_settings import (
     find_master_issues,
     get_blocked_label,
@@ -76,7 +76,9 @@ def log() -> LogBuilder:
 def keep(log: LogBuilder, home: RepositorySnapshot, kind: FileKind, text: str) -> None:
     read = parse_config_file(text.encode(), kind, home.name)
     assert not read.mistakes
-    log.write(FilesRead(((FilePlace(home.id, kind), ConfigFile(read.settings)),)), "files")
+    log.write(
+        ConfigFilesRead(((ConfigFileLocation(home.id, kind), ConfigFile(read.settings)),)), "files"
+    )
 
 
 def meant(log: LogBuilder, alias: str, where: RepositorySnapshot) -> str | None:

@@ -7,21 +7,21 @@ from hypothesis import strategies as st
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.record.fact import (
     CommandsHandled,
-    EvidenceStated,
     Fact,
-    HeadObserved,
     ItemObserved,
     ItemRemoved,
+    LinkEvidenceStated,
+    PullHeadObserved,
 )
 from bot.record.link import (
     Evidence,
     Link,
-    LinkDeclared,
-    LinkDeclined,
-    LinkRestored,
-    LinkVouched,
+    LinkAddedByCommand,
+    LinkDeclinedByCommand,
+    LinkMentionConfirmed,
     Origin,
     Provenance,
+    RetainedLinkDataRestored,
 )
 from bot.record.text import Span
 from bot.state import keys
@@ -109,10 +109,11 @@ def test_slice_lists_only_newly_folded_links_for_unrequested_item() -> None:
     old, new = (Link(end, Relation.RELATES, far) for end in (near, other))
     log = LogBuilder()
     part = build_slice(
-        log.record_decision(LinkDeclared(old, None, SAM)), map(keys.make_item_key, (near, other))
+        log.record_decision(LinkAddedByCommand(old, None, SAM)),
+        map(keys.make_item_key, (near, other)),
     )
-    apply_fact(part, LinkDeclared(new, None, SAM), Index(9), START)
-    apply_fact(part, LinkDeclined(old, SAM), Index(9), START)
+    apply_fact(part, LinkAddedByCommand(new, None, SAM), Index(9), START)
+    apply_fact(part, LinkDeclinedByCommand(old, SAM), Index(9), START)
 
     assert part.links_of[far] == (new,)
 
@@ -123,7 +124,7 @@ def test_removing_item_from_slice_drops_links_stated_in_unrequested_items() -> N
     link, text = Link(far, Relation.RELATES, near), TEXTS[0]
     evidence = (Evidence(link, Span(text, 0, 4)),)
     log = LogBuilder()
-    log.record_decision(EvidenceStated(Origin(far), text, SAM, START, evidence))
+    log.record_decision(LinkEvidenceStated(Origin(far), text, SAM, START, evidence))
     part = build_slice(log.state, [keys.make_item_key(near)])
     apply_fact(part, ItemRemoved(near), Index(9), START)
 
@@ -135,11 +136,16 @@ def ends_of(fact: Fact) -> set[IssueId]:
     match fact:
         case ItemObserved(item):
             return {item.id}
-        case EvidenceStated(origin) | CommandsHandled(origin):
+        case LinkEvidenceStated(origin) | CommandsHandled(origin):
             return {origin.item}
-        case LinkDeclared(link) | LinkDeclined(link) | LinkVouched(link) | LinkRestored(link):
+        case (
+            LinkAddedByCommand(link)
+            | LinkDeclinedByCommand(link)
+            | LinkMentionConfirmed(link)
+            | RetainedLinkDataRestored(link)
+        ):
             return {link.source, link.target}
-        case ItemRemoved(item) | ThreadMuted(item) | ThreadUnmuted(item) | HeadObserved(item):
+        case ItemRemoved(item) | ThreadMuted(item) | ThreadUnmuted(item) | PullHeadObserved(item):
             return {item}
         case _:
             return set()

@@ -14,9 +14,9 @@ from immutables import Map
 
 from bot.errors import BrokenInvariant
 from bot.record import codec
-from bot.record.clients import InboxRead, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
 from bot.record.entry import CommittedEntry
-from bot.record.group import GroupChanged
+from bot.record.group import ReplicaGroupChanged
 from bot.record.payload import Payload
 from bot.state import graph, snapshot
 from bot.state.fold import evolve, facts
@@ -58,7 +58,7 @@ def test_golden_log_covers_foldable_payload_types_and_all_core_fact_types() -> N
     written = [codec.decode(committed.entry) for committed in golden_log()]
     found = {type(fact) for payload in written for fact in getattr(payload, "facts", ())}
     core = {row.fact for row in facts.FOLDS.core}
-    outside = {GroupChanged, TokenChanged, InboxRead}
+    outside = {ReplicaGroupChanged, ApiTokenAddedOrRevoked, InboxMarkedRead}
 
     assert {type(payload) for payload in written} == {*Payload.__args__} - outside
     assert core <= found

@@ -8,12 +8,12 @@ from bot.features.drafts.facts import (
     LINK_THEORY_ASPECT,
     DraftApproved,
     DraftAsked,
-    Drafted,
+    DraftTextRecorded,
     SectionEnd,
     SectionEnded,
 )
 from bot.record.detail import Details
-from bot.record.draft import DraftEngine, DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.link import Provenance
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -32,7 +32,11 @@ def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
     name, body, at = DraftId("1f0c7a2e"), TextId("text"), Instant(1)
     anna = Provenance(UserId(5), "anna", Permission.MAINTAIN)
     asked = DraftAsked(name, PLAN, DraftPurpose.LINK_THEORY, anna, at, anew=not by_hand)
-    for fact in (asked, Drafted(name, DraftEngine.CREW, body), DraftApproved(name, body, anna, at)):
+    for fact in (
+        asked,
+        DraftTextRecorded(name, DraftAuthorKind.CREW, body),
+        DraftApproved(name, body, anna, at),
+    ):
         apply_fact(branch, fact, Index(1), at)
     return branch.own[PLACE]
 

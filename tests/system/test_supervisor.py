@@ -7,7 +7,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from bot.errors import Outage
-from bot.system.supervisor import Supervisor
+from bot.system.supervisor import TaskSupervisor
 
 pytestmark = pytest.mark.anyio
 
@@ -29,7 +29,7 @@ class Flaky:
 async def test_supervisor_restarts_crashed_task_with_backoff_and_logs_each_fault_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    supervisor, sleep, seen = Supervisor(), asyncio.sleep, []
+    supervisor, sleep, seen = TaskSupervisor(), asyncio.sleep, []
     part = Flaky([KeyError("a text"), KeyError(), KeyError(), Outage("Redis is down")])
 
     async def pause(seconds: float) -> None:
@@ -49,7 +49,7 @@ async def test_supervisor_restarts_crashed_task_with_backoff_and_logs_each_fault
 
 
 async def test_the_error_of_an_essential_task_is_logged_and_raised() -> None:
-    supervisor = Supervisor()
+    supervisor = TaskSupervisor()
     with capture_logs() as logged:
         supervisor.start_essential("server", Flaky([KeyError("x")]).run())
         with pytest.raises(KeyError):

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchJob
-from bot.runner.agents.profiles import Profile, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.agents.supervise import ProgramProgress, run_agent
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
@@ -53,7 +53,9 @@ def run(work: Coroutine[Any, Any, Result]) -> Result:
 def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> LaunchJob:
     (workspace := folder / "Zoé's work").mkdir(exist_ok=True)
     places = workspace, folder / "clone", folder / "own", folder / "log"
-    return LaunchJob(Profile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
+    return LaunchJob(
+        AgentLaunchProfile("a", command, acp=acp), "acme/api", *places, os.environ | environment
+    )
 
 
 def wait_until_closed(line: socket.socket) -> None:

@@ -13,15 +13,17 @@ import yaml
 
 from bot.config.document import explain_yaml_error
 from bot.config.plain_text import NotTextError, read_text
-from bot.text.links import LinkStatement, apply_closing_keywords, read_links
+from bot.text.links import LinkStatement, apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Relation
 
 LABELLED_FOLDER = Path(__file__).parent / "labelled"
 _OWN_REPOSITORY = "home"
 """The placeholder name for the repository in which a text is written."""
-GRAMMAR = build_grammar(aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool"))
+GRAMMAR = build_grammar_settings(
+    aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool")
+)
 
 
 @dataclass(frozen=True)
@@ -44,7 +46,7 @@ class LabelledText:
             parse_markdown(self.text), GRAMMAR, description=self.where != "comment"
         ).claims
         if self.where == "pull":
-            claims = apply_closing_keywords(claims)
+            claims = apply_github_closing_keywords(claims)
         return frozenset(map(_format_as_label, claims))
 
 

@@ -11,15 +11,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from bot.text.links import apply_closing_keywords, read_links
+from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import count_possible_mentions
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Relation
 
 LABELS_FILE = Path(__file__).parent / "labelled" / "recorded.tsv"
 NO_RECORDING_MESSAGE = "ECOS_CONFORMANCE_DATA names no folder with real/bitcoin-core.json.gz"
-_GRAMMAR = build_grammar(aliases=("gui", "secp256k1"))
+_GRAMMAR = build_grammar_settings(aliases=("gui", "secp256k1"))
 _BOT_LOGIN = "user188"
 """The login of the recorded projects' own bot, which uses an ordinary user account."""
 
@@ -54,7 +54,9 @@ class RecordedText:
             parse_markdown(self.body), _GRAMMAR, description=not self.comment
         ).claims
         owner, _, name = self.repository.partition("/")
-        for claim in apply_closing_keywords(claims) if self.pull and not self.comment else claims:
+        for claim in (
+            apply_github_closing_keywords(claims) if self.pull and not self.comment else claims
+        ):
             word, mention = claim.guess or claim, claim.mention
             target = f"{mention.owner or owner}/{mention.repo or name}#{mention.number}".lower()
             if word.relation is Relation.DEPENDS_ON and target != f"{self.repository}#{self.item}":

@@ -2,9 +2,9 @@
 
 from bot.text.links import LinkStatement, UnresolvedDependency, read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
-GRAMMAR = build_grammar(aliases=("gear", "WAZAA"))
+GRAMMAR = build_grammar_settings(aliases=("gear", "WAZAA"))
 
 
 def summarize_links(text: str, *, description: bool = False) -> str:

@@ -5,7 +5,7 @@ import pytest
 from bot.text.hidden_text import (
     MAX_COMMENT_DELIMITERS,
     QUOTE_MARK,
-    mark_block_quotes,
+    mark_block_quotes_as_untrusted,
     strip_hidden_text,
 )
 
@@ -66,4 +66,4 @@ def test_stripping_hidden_text_preserves_code_emoji_and_non_latin_scripts(source
     ],
 )
 def test_blockquotes_get_a_quotation_marker(source: str, marked: str) -> None:
-    assert mark_block_quotes(source) == marked.replace("M", QUOTE_MARK)
+    assert mark_block_quotes_as_untrusted(source) == marked.replace("M", QUOTE_MARK)

@@ -9,13 +9,13 @@ import pytest
 from bot.commands.parser import parse_commands
 from bot.text.links import MAX_EVIDENCE_CHARS, LinkStatement
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import parse_reference
-from bot.text.relations import build_grammar
+from bot.text.mentions import parse_single_item_reference
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Relation
 from tests.data_folders import require_outside_data
 from tests.text.statements import find_links
 
-GRAMMAR = build_grammar(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extension"))
+GRAMMAR = build_grammar_settings(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extension"))
 
 
 @pytest.fixture
@@ -76,15 +76,15 @@ def test_relation_does_not_extend_to_reference_after_long_parenthetical() -> Non
 
 
 def test_mention_equality_ignores_position_in_text() -> None:
-    first = parse_reference("#3", 0, GRAMMAR)
-    second = parse_reference("#3", 3, GRAMMAR)
+    first = parse_single_item_reference("#3", 0, GRAMMAR)
+    second = parse_single_item_reference("#3", 3, GRAMMAR)
 
-    assert first == second != parse_reference("FLUENCE#3", 0, GRAMMAR)
+    assert first == second != parse_single_item_reference("FLUENCE#3", 0, GRAMMAR)
     assert (first and first.start, second and second.start) == (0, 3)
 
 
 def test_repository_alias_with_accents_is_recognized() -> None:
-    own = build_grammar(aliases=("café",))
+    own = build_grammar_settings(aliases=("café",))
 
     assert others(find_links("Blocked by Café#1, voilà #2, octo/é#3", own)) == [
         (Relation.DEPENDS_ON, "Café#1"),
@@ -93,7 +93,7 @@ def test_repository_alias_with_accents_is_recognized() -> None:
 
 
 def test_only_urls_of_configured_github_host_are_parsed_as_links() -> None:
-    own = build_grammar(hosts=("git.example:8443",))
+    own = build_grammar_settings(hosts=("git.example:8443",))
     source = "https://git.example:8443/o/r/issues/1 https://github.com/o/r/issues/2"
 
     assert [claim.mention.number for claim in find_links(source, own)] == [1]

@@ -5,10 +5,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from bot.text.mentions import count_possible_mentions
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from tests.text.statements import find_links
 
-GRAMMAR = build_grammar(aliases=("wazaa",))
+GRAMMAR = build_grammar_settings(aliases=("wazaa",))
 PIECES = ("#", "1", "23", "GH-", "wazaa", " ", "*", "`", "\\", "/", "-", "&#49;", "&sol;", "<b>")
 ADDRESSES = ("https://github.com/a/b/", "issues", "pull", "[x](", ")", '<a href="', '">x</a>')
 

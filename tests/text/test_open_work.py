@@ -4,7 +4,7 @@ import pytest
 
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,7 @@ from bot.text.relations import build_grammar
     ],
 )
 def test_only_unfinished_steps_and_unticked_tasks_of_plan_are_open_work(plan, expected):
-    entries = read_outline(parse_markdown(plan), build_grammar()).entries
+    entries = read_outline(parse_markdown(plan), build_grammar_settings()).entries
     unfinished = (entry for entry in entries if not entry.finished)
 
     assert [entry.words for entry in unfinished if entry.step or entry.ticked is False] == expected

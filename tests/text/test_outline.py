@@ -4,16 +4,16 @@ references.
 
 import pytest
 
-from bot.text.entries import Entry
+from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
-from bot.text.relations import build_grammar
+from bot.text.outline import read_outline_entries
+from bot.text.relations import build_grammar_settings
 
-GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
+GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))
 
 
-def entries(source: str) -> tuple[Entry, ...]:
-    return read_entries(parse_markdown(source), GRAMMAR, 80)
+def entries(source: str) -> tuple[OutlineEntry, ...]:
+    return read_outline_entries(parse_markdown(source), GRAMMAR, 80)
 
 
 def rows(source: str) -> list[tuple[str, str, bool | None, list[int], int | None]]:

@@ -5,26 +5,26 @@ each entry.
 import pytest
 
 from bot.orchestrator.inputs.text_parsing import parse_content
-from bot.text.entries import CountsAsWork
-from bot.text.relations import build_grammar
+from bot.text.entries import WhereCountsAsWork
+from bot.text.relations import build_grammar_settings
 
 
 def work(source: str) -> str:
     """Each entry as its numbers, then ``<`` and those that it requires; ``?`` if it counts in master issues only."""
-    outline = parse_content(source, build_grammar(), plan=True).outline
+    outline = parse_content(source, build_grammar_settings(), plan=True).outline
     return " ".join(
         (
             "+".join(str(mention.number) for mention in entry.stands)
             or ("goal" if entry.goal else "box")
         )
         + "".join(f"<{mention.number}" for mention in entry.requires)
-        + "?" * (entry.counts is CountsAsWork.IN_MASTERS)
+        + "?" * (entry.counts is WhereCountsAsWork.IN_MASTERS)
         for entry in (outline.entries if outline else ())
     )
 
 
 def typed(source: str) -> list[str]:
-    claims = parse_content(source, build_grammar(), plan=True).claims
+    claims = parse_content(source, build_grammar_settings(), plan=True).claims
     return [
         f"{claim.relation} {claim.mention.number}"
         for claim in claims
@@ -181,7 +181,7 @@ def test_relation_stated_inside_plan_entry_is_not_a_link_of_the_plan_issue(
 )
 def test_checkboxes_under_acceptance_criteria_heading_are_criteria_not_tasks(heading):
     source = f"{heading}\n- [x] #1 It is fast\n- [ ] #2 It fits\n## Input validation\n- [ ] #7"
-    reading = parse_content(source, build_grammar(), plan=True)
+    reading = parse_content(source, build_grammar_settings(), plan=True)
     assert [criterion.ticked for criterion in reading.outline.criteria] == [True, False]
     assert [claim.mention.number for claim in reading.claims] == [7]
     assert work(source) == "7"
@@ -209,7 +209,7 @@ def test_checkboxes_under_acceptance_criteria_heading_are_criteria_not_tasks(hea
     ],
 )
 def test_list_that_merely_cites_issues_does_not_mark_text_as_plan(source, is_plan):
-    (entry,) = parse_content(source, build_grammar(), plan=True).outline.entries
+    (entry,) = parse_content(source, build_grammar_settings(), plan=True).outline.entries
     assert entry.citing is not is_plan
 
 

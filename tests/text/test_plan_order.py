@@ -3,7 +3,7 @@
 import pytest
 
 from bot.orchestrator.inputs.text_parsing import parse_content
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
 PLAN = """## Sub-issues
 - [ ] G1 (#11) — Store cards
@@ -18,7 +18,7 @@ PHASES = "{}\n\n## Phase 1\n- [ ] #11\n- [ ] #12\n\n## Phase 2{}\n- [ ] #13\n"
 
 def read_pairs(source):
     """Return each pair as ``earlier>later``: the number of an item, or ``e0`` for the first entry if it has none."""
-    outline = parse_content(source, build_grammar(), plan=True).outline
+    outline = parse_content(source, build_grammar_settings(), plan=True).outline
 
     def name(node):
         if not isinstance(node, int):

@@ -4,8 +4,8 @@ import pytest
 
 from bot.features.split.plan_header import find_awaited_plans, is_plan
 from bot.orchestrator.inputs.text_parsing import parse_content
-from bot.text.entries import Outline
-from bot.text.relations import build_grammar
+from bot.text.entries import PlanOutline
+from bot.text.relations import build_grammar_settings
 
 ONE_TASK = (
     "---\nid: A-2\ntitle: Saw\nstatus: {}\ndependencies:\n  - A-1\nparent_task_id: A-9\n---\n"
@@ -14,7 +14,7 @@ ONE_TASK = (
 
 def count(source):
     """Count the pieces that are done, all pieces, and the criteria."""
-    outline = parse_content(source, build_grammar(), plan=True).outline or Outline()
+    outline = parse_content(source, build_grammar_settings(), plan=True).outline or PlanOutline()
     pieces = [entry for entry in outline.entries if entry.step or entry.ticked is not None]
     done = [entry for entry in pieces if entry.ticked or entry.finished]
     return len(done), len(pieces), len(outline.criteria)
@@ -79,7 +79,7 @@ def test_numbers_of_plans_own_headings_are_not_parsed_as_issue_references():
     source = (
         "## Issue #1: Saw\n- [ ] Issue #1 is sawn\n## Issue #2: Sand\n- [ ] Sand (after Issue #1)"
     )
-    reading = parse_content(source, build_grammar(), plan=True)
+    reading = parse_content(source, build_grammar_settings(), plan=True)
 
     assert reading.claims == ()
     assert [(order.earlier, order.later) for order in reading.outline.order] == [((0,), (1,))]

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.text.markdown import reader
-from bot.text.markdown.document import Block
+from bot.text.markdown.document import BlockKind
 from bot.text.markdown.inline import InlineKind
 from bot.text.markdown.reader import parse_markdown
 
@@ -35,14 +35,14 @@ def test_parsed_line_records_its_block_type_and_nesting_depth() -> None:
     )
 
     assert [(line.text, line.block, line.depth) for line in parse_markdown(source).lines] == [
-        ("a", Block.HEADING, 0),
-        ("b", Block.PARAGRAPH, 0),
-        ("c", Block.PARAGRAPH, 1),
-        ("d", Block.PARAGRAPH, 2),
-        ("[^1]: e", Block.PARAGRAPH, 1),
-        ("f", Block.CELL, 0),
-        ("g", Block.PARAGRAPH, 1),
-        ("h", Block.PARAGRAPH, 0),
+        ("a", BlockKind.HEADING, 0),
+        ("b", BlockKind.PARAGRAPH, 0),
+        ("c", BlockKind.PARAGRAPH, 1),
+        ("d", BlockKind.PARAGRAPH, 2),
+        ("[^1]: e", BlockKind.PARAGRAPH, 1),
+        ("f", BlockKind.CELL, 0),
+        ("g", BlockKind.PARAGRAPH, 1),
+        ("h", BlockKind.PARAGRAPH, 0),
     ]
 
 
@@ -97,7 +97,7 @@ def test_markdown_reader_stops_at_its_line_and_complexity_limits(source: str, li
 def test_oversized_table_is_parsed_as_paragraph_lines() -> None:
     wide = "|" * 0 + "a|" * 70 + "\n" + "-|" * 70 + "\n" + "b|c\n" * 60
 
-    assert {line.block for line in parse_markdown(wide).lines} == {Block.PARAGRAPH}
+    assert {line.block for line in parse_markdown(wide).lines} == {BlockKind.PARAGRAPH}
 
 
 def test_markdown_reader_leaks_no_state_between_texts() -> None:

@@ -5,9 +5,9 @@ import pytest
 from bot.text.relations import (
     MAX_RELATION_WORD_CHARS,
     RELATION_WORDS,
-    RelationWord,
-    build_grammar,
-    get_canonical_word,
+    DirectedRelation,
+    build_grammar_settings,
+    get_canonical_relation_word,
     get_default_relation_words,
     normalize_words,
 )
@@ -30,18 +30,23 @@ def test_relation_keyword_normalization_ignores_case_accents_and_hyphens(word: s
 
 def test_canonical_keyword_parses_back_to_its_relation_and_direction() -> None:
     for relation, inverse, _ in RELATION_WORDS:
-        word = get_default_relation_words()[normalize_words(get_canonical_word(relation, inverse))]
+        word = get_default_relation_words()[
+            normalize_words(get_canonical_relation_word(relation, inverse))
+        ]
         assert (word.relation, word.inverse) == (relation, inverse)
 
 
 def test_canonical_keyword_equals_relation_name() -> None:
-    assert {get_canonical_word(relation, False) for relation in Relation} == set(Relation)
-    assert get_canonical_word(Relation.RELATES, True) == "relates"
+    assert {get_canonical_relation_word(relation, False) for relation in Relation} == set(Relation)
+    assert get_canonical_relation_word(Relation.RELATES, True) == "relates"
 
 
 def test_policy_can_add_and_redefine_relation_keywords() -> None:
-    extended = build_grammar(
-        {"Hängt ab von": RelationWord(Relation.DEPENDS_ON), "uses": RelationWord(Relation.FEEDS)}
+    extended = build_grammar_settings(
+        {
+            "Hängt ab von": DirectedRelation(Relation.DEPENDS_ON),
+            "uses": DirectedRelation(Relation.FEEDS),
+        }
     )
 
     claims = find_links("hangt-ab-von: #1\nUses #2\nPart of #3", extended)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.same_work import measure_similarity, prepare_title
+from bot.text.same_work import measure_similarity, prepare_title_for_comparison
 
 
 @pytest.mark.parametrize(
@@ -31,4 +31,11 @@ from bot.text.same_work import measure_similarity, prepare_title
     ],
 )
 def test_plan_line_matches_issue_title_only_if_both_describe_same_task(line, title, is_same):
-    assert bool(measure_similarity(prepare_title(line), prepare_title(title))) is is_same
+    assert (
+        bool(
+            measure_similarity(
+                prepare_title_for_comparison(line), prepare_title_for_comparison(title)
+            )
+        )
+        is is_same
+    )

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from bot.text.fingerprints import find_fingerprinted_values
-from bot.text.secrets import SecretScanner, extract_secrets
+from bot.text.fingerprints import find_secrets_by_fingerprint
+from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 VALUE = "madeup4471902356q"
 NOISE = "q7Zr4Lw9" * 8
@@ -36,8 +36,8 @@ PEM = f"{BEGIN}\n{NOISE}\n{NOISE[::-1]}\nAb==\n{END}"
     ids=lambda text: text[:12],
 )
 def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secret: str) -> None:
-    secrets = SecretScanner(extract_secrets({name: value}))
-    assert secrets.find_given_values(f"a {secret} b") == {secret}
+    secrets = SecretScanner(extract_secrets_from_variables({name: value}))
+    assert secrets.find_known_secret_values(f"a {secret} b") == {secret}
     assert secrets.mask(f"a {secret} b") == "a *** b"
 
 
@@ -60,7 +60,7 @@ def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secre
 )
 def test_ordinary_environment_variable_is_not_treated_as_secret(setting: str) -> None:
     name, _, value = setting.partition("=")
-    assert SecretScanner(extract_secrets({name: value})).find(setting) == set()
+    assert SecretScanner(extract_secrets_from_variables({name: value})).find(setting) == set()
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_ordinary_environment_variable_is_not_treated_as_secret(setting: str) ->
 )
 def test_unregistered_key_in_well_known_format_is_detected_and_masked(key: str) -> None:
     assert SecretScanner().find(f'a="{key}"') == {key}
-    assert SecretScanner().find_given_values(key) == set()
+    assert SecretScanner().find_known_secret_values(key) == set()
     assert SecretScanner().mask(f"a\\n{key} b") == "a\\n*** b"
 
 
@@ -92,7 +92,7 @@ def test_only_secrets_too_long_to_guess_are_fingerprinted_and_recognized() -> No
     fingerprints = SecretScanner([VALUE, VALUE[:15]]).compute_fingerprints()
     assert len(fingerprints) == 1
     assert VALUE[-8:] not in str(fingerprints)
-    assert [*find_fingerprinted_values(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [
+    assert [*find_secrets_by_fingerprint(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [
         VALUE,
         VALUE,
     ]

@@ -10,7 +10,7 @@ from bot.text.markdown.blocks import MAX_PARSED_LINES
 from bot.text.section import (
     SectionContent,
     SectionPlacementError,
-    copy_sections,
+    copy_sections_to_other_body,
     find_section,
     set_section,
     strip_sections,
@@ -175,8 +175,8 @@ def test_section_is_not_carried_over_to_body_in_which_it_would_be_unrecognizable
     edited = OWN.replace("- open", "```\nmine")
     words = "Words\n\n```\ncode"
 
-    assert copy_sections(edited, "Words") == f"Words\n\n{edited}"
-    assert copy_sections(edited, words) == words
+    assert copy_sections_to_other_body(edited, "Words") == f"Words\n\n{edited}"
+    assert copy_sections_to_other_body(edited, words) == words
 
 
 def test_quoted_section_is_recognized_as_quotation_only_within_line_limit() -> None:

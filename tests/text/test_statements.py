@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.links import apply_closing_keywords
+from bot.text.links import apply_github_closing_keywords
 from tests.text.spelt import GRAMMAR, summarize_links
 from tests.text.statements import find_links
 
@@ -154,7 +154,11 @@ CLOSED: dict[str, list[int]] = {
 def test_negated_or_deferred_closing_keyword_counts_only_where_github_would_close() -> None:
     claims = {text: find_links(text, GRAMMAR) for text in CLOSED}
     closed = {
-        text: [claim.mention.number for claim in apply_closing_keywords(found) if claim.is_closing]
+        text: [
+            claim.mention.number
+            for claim in apply_github_closing_keywords(found)
+            if claim.closes_mentioned_item
+        ]
         for text, found in claims.items()
     }
 
@@ -162,5 +166,5 @@ def test_negated_or_deferred_closing_keyword_counts_only_where_github_would_clos
     assert [
         text
         for text in CLOSED
-        if not CLOSED[text] and any(claim.is_closing for claim in claims[text])
+        if not CLOSED[text] and any(claim.closes_mentioned_item for claim in claims[text])
     ] == []

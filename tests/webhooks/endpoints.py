@@ -13,7 +13,7 @@ from bot.api.operator import OperatorEndpoint
 from bot.api.routes import WebhookRouter, build_operator_routes
 from bot.record.entry import Proposal
 from bot.vocabulary import DAY, Duration
-from bot.webhooks.client_limits import Quota
+from bot.webhooks.client_limits import ClientQuota
 from bot.webhooks.endpoint import (
     BODY_MEMORY_QUOTA,
     MAX_BODY_BYTES,
@@ -22,7 +22,7 @@ from bot.webhooks.endpoint import (
 )
 from bot.webhooks.metrics import RequestMetrics
 from bot.webhooks.request_body import BodyMemoryLimiter
-from bot.webhooks.translate import Texts, Translated
+from bot.webhooks.translate import Texts, TranslatedDelivery
 from tests.webhooks.deliveries import OLD_SECRET, SECRET
 
 TOKEN = "a token nobody may see"
@@ -47,7 +47,7 @@ class EndpointHarness:
     body_timeout: Duration = DAY
     commit_timeout: Duration = DAY
     rest_timeout: Duration = Duration(20)
-    memory: Quota = BODY_MEMORY_QUOTA
+    memory: ClientQuota = BODY_MEMORY_QUOTA
     registry: CollectorRegistry = field(default_factory=CollectorRegistry)
 
     async def propose(self, proposal: Proposal) -> None:
@@ -86,7 +86,7 @@ class EndpointHarness:
             BodyMemoryLimiter(self.memory),
         )
 
-    def admits(self, webhook: Translated) -> bool:
+    def admits(self, webhook: TranslatedDelivery) -> bool:
         return self.listed
 
     def build_router(self) -> WebhookRouter:

@@ -5,11 +5,11 @@ from itertools import count
 from typing import Any
 
 from bot.vocabulary import DeliveryId
-from bot.webhooks.translate import Ignored, Texts, Translated, translate
+from bot.webhooks.translate import IgnoredDelivery, Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import GUID
 
 
-def translate_webhook(event: str, document: Any) -> Translated | Ignored:
+def translate_webhook(event: str, document: Any) -> TranslatedDelivery | IgnoredDelivery:
     """Translate a payload, given as JSON data or as bytes, with the predictable salts 0, 1, 2 and so on for
     its texts.
     """
@@ -21,5 +21,5 @@ def translate_webhook(event: str, document: Any) -> Translated | Ignored:
 def translate_to_inbound(event: str, document: Any) -> Any:
     """Translate a payload, assert that it is not ignored, and return the inbound event."""
     translated = translate_webhook(event, document)
-    assert isinstance(translated, Translated)
+    assert isinstance(translated, TranslatedDelivery)
     return translated.inbound

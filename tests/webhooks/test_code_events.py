@@ -4,9 +4,14 @@ from typing import Any
 
 import pytest
 
-from bot.record.inbound import CheckAsked, MergeGroupChanged, Pushed, WorkflowRan
+from bot.record.inbound import (
+    CheckRerunOrActionRequested,
+    CiRunEnded,
+    CommitsPushed,
+    MergeGroupChanged,
+)
 from bot.vocabulary import IssueId
-from bot.webhooks.translate import Ignored
+from bot.webhooks.translate import IgnoredDelivery
 from tests.webhooks.deliveries import PULL_REQUEST, REPOSITORY, build_payload
 from tests.webhooks.harness import translate_to_inbound, translate_webhook
 
@@ -45,7 +50,7 @@ def test_check_rerequest_from_fork_carries_commit_without_pull_request_numbers()
     assert translate_to_inbound("check_run", pressed).button == "waive"
     assert isinstance(
         translate_to_inbound("check_suite", build_payload("rerequested", check_suite=run)),
-        CheckAsked,
+        CheckRerunOrActionRequested,
     )
 
 
@@ -79,10 +84,12 @@ def test_merge_group_event_takes_pull_request_number_from_queue_branch_name(
 def test_push_is_ignored_unless_it_changes_config_files_on_default_branch() -> None:
     found = translate_to_inbound("push", push())
 
-    assert isinstance(found, Pushed)
+    assert isinstance(found, CommitsPushed)
     assert found.files == (".github/ecos.yml",)
-    assert isinstance(translate_webhook("push", push(ref="refs/heads/topic")), Ignored)
-    assert isinstance(translate_webhook("push", push(commits=[{"added": ["README.md"]}])), Ignored)
+    assert isinstance(translate_webhook("push", push(ref="refs/heads/topic")), IgnoredDelivery)
+    assert isinstance(
+        translate_webhook("push", push(commits=[{"added": ["README.md"]}])), IgnoredDelivery
+    )
 
 
 def test_force_push_is_treated_as_changing_all_config_files() -> None:
@@ -102,9 +109,11 @@ def ended(**changed: Any) -> dict[str, Any]:
 def test_workflow_run_is_attributed_only_to_pull_requests_with_its_head_commit() -> None:
     found = translate_to_inbound("workflow_run", ended())
 
-    assert isinstance(found, WorkflowRan)
+    assert isinstance(found, CiRunEnded)
     assert (found.run.commit, found.pulls, found.run.failed) == (HEAD, (12,), True)
-    assert isinstance(translate_webhook("workflow_run", ended(conclusion="skipped")), Ignored)
+    assert isinstance(
+        translate_webhook("workflow_run", ended(conclusion="skipped")), IgnoredDelivery
+    )
 
 
 def test_workflow_run_of_pull_request_or_topic_branch_is_not_on_default_branch() -> None:

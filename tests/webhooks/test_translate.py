@@ -44,7 +44,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from bot.webhooks.translate import Ignored, Malformed, Translated
+from bot.webhooks.translate import IgnoredDelivery, Malformed, TranslatedDelivery
 from tests.webhooks.deliveries import (
     COMMENT,
     GUID,
@@ -90,7 +90,7 @@ def test_comment_webhook_yields_event_with_text_ids_and_separate_texts(
         "issue_comment", build_payload(action, issue=ISSUE, comment=COMMENT)
     )
 
-    assert isinstance(translated, Translated)
+    assert isinstance(translated, TranslatedDelivery)
     assert translated.inbound == CommentWritten(
         SOURCE,
         plan(),
@@ -162,7 +162,7 @@ def test_edited_review_event_carries_previous_text_and_update_time() -> None:
 def test_submitted_review_with_empty_body_is_ignored(action: str, body: str | None) -> None:
     document = build_payload(action, pull_request=PULL_REQUEST, review=REVIEW | {"body": body})
 
-    assert isinstance(translate_webhook("pull_request_review", document), Ignored)
+    assert isinstance(translate_webhook("pull_request_review", document), IgnoredDelivery)
 
 
 def test_dismissed_review_becomes_dismissal_event_instead_of_comment() -> None:
@@ -219,7 +219,7 @@ def test_bot_maintained_section_is_stripped_from_issue_body() -> None:
     issue = build_payload("opened", issue=ISSUE | {"body": SECTIONED})
     told = translate_webhook("issues", issue)
 
-    assert isinstance(told, Translated)
+    assert isinstance(told, TranslatedDelivery)
     assert "Old words" in [text.content for text in told.texts]
     assert not [text for text in told.texts if "WAZAA#1" in text.content]
     alone = build_payload("opened", issue=ISSUE | {"body": set_section(None, "link-theory", "x")})
@@ -237,7 +237,7 @@ def test_previous_issue_body_is_stored_only_for_edits_by_bots(
     changed["sender"] = changed["sender"] | {"type": sender}
     told = translate_webhook("issues", changed)
 
-    assert isinstance(told, Translated)
+    assert isinstance(told, TranslatedDelivery)
     assert isinstance(told.inbound, ItemWritten)
     replaced = [text.content for text in told.texts if text.id == told.inbound.replaced]
     assert replaced == ([kept] if sender == "Bot" else [])
@@ -283,7 +283,7 @@ def test_empty_issue_or_comment_body_becomes_none(body: str | None) -> None:
 def test_deleted_issue_event_carries_no_texts() -> None:
     translated = translate_webhook("issues", build_payload("deleted", issue=ISSUE))
 
-    assert isinstance(translated, Translated)
+    assert isinstance(translated, TranslatedDelivery)
     assert translated.inbound == ItemDeleted(SOURCE, IssueId(RepoId(100), 29))
     assert translated.texts == ()
 
@@ -478,12 +478,12 @@ def test_repository_in_installation_event_defaults_to_private(private: bool | No
 def test_unsupported_event_or_action_is_ignored_regardless_of_payload(
     event: str, action: str | None
 ) -> None:
-    assert isinstance(translate_webhook(event, {"action": action, "issue": 5}), Ignored)
+    assert isinstance(translate_webhook(event, {"action": action, "issue": 5}), IgnoredDelivery)
     assert isinstance(
         translate_webhook(
             event, build_payload(action or "", issue=ISSUE, comment=COMMENT) | INSTALLATION
         ),
-        Ignored,
+        IgnoredDelivery,
     )
 
 
@@ -608,7 +608,7 @@ def test_sub_issue_or_dependency_webhook_without_other_issue_is_ignored(
     here, _, _ = RELATIONS[event, stem]
 
     assert isinstance(
-        translate_webhook(event, build_payload(f"{stem}_added", **{here: ISSUE})), Ignored
+        translate_webhook(event, build_payload(f"{stem}_added", **{here: ISSUE})), IgnoredDelivery
     )
 
 

@@ -23,7 +23,7 @@ from bot.vocabulary import RepoName
 from bot.work import board
 from bot.work.ranking import find_open_items, group_by_status, prefilter_by_status
 from bot.work.reasons import Status
-from bot.work.status import Work, build_work_for_readers
+from bot.work.status import WorkModel, build_work_for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -110,7 +110,7 @@ class Play:
                 for pull in map(parse_issue_name, self.pulls[-1:]):
                     harness.act(acts.MergePull("anna", pull.repo, pull.number))
 
-    def work(self) -> Work:
+    def work(self) -> WorkModel:
         return build_work_for_readers(
             self.harness.state, self.harness.id(PLAN).repo, self.harness.now
         )
@@ -224,7 +224,7 @@ def test_rollup_labels_replies_tools_and_dashboard_agree_on_random_plans(seed: i
     assert seed != 1 or statuses == {*Status}, "the quick seeds meet every status"
 
 
-def reversed_order(items: Any, work: Work) -> Any:
+def reversed_order(items: Any, work: WorkModel) -> Any:
     found = group_by_status(items, work)
     return replace(found, ready=found.ready[::-1])
 
@@ -234,7 +234,7 @@ BUGS: dict[str, tuple[object, str, object, str]] = {
     "only direct work": (
         data,
         "find_remaining_items",
-        lambda plan, work: {*work.find_open_work(plan)},
+        lambda plan, work: {*work.find_open_child_work_items(plan)},
         "roll-up",
     ),
     "a stale board": (

@@ -18,13 +18,13 @@ from bot.api.http import (
     extend_deadline_for_wait,
     run_while_connected,
 )
-from bot.api.operation import Operation, Right
+from bot.api.operation import CallerRight, Operation
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
@@ -35,15 +35,17 @@ DEADLINE_PASSED_MESSAGE = (
     "the deadline passed before ecos had an answer; it may still do what was asked"
 )
 
-OperationRunner = Callable[[Operation[Any, Any], Grant, Any], Coroutine[Any, Any, Any]]
+OperationRunner = Callable[[Operation[Any, Any], ApiTokenGrant, Any], Coroutine[Any, Any, Any]]
 """A function that runs an operation with its arguments. It may raise UserMistake or Outage."""
 
 
-def has_right(grant: Grant, right: Right) -> bool:
+def has_right(grant: ApiTokenGrant, right: CallerRight) -> bool:
     """Return whether a token with ``grant`` may call operations that require ``right``."""
-    if right is Right.WORKER:
+    if right is CallerRight.WORKER:
         return bool(grant.queues)
-    return grant == OPERATOR_GRANT or (right in (Right.AGENT, Right.RUNNER) and grant.agent)
+    return grant == OPERATOR_GRANT or (
+        right in (CallerRight.AGENT, CallerRight.RUNNER) and grant.agent
+    )
 
 
 class RpcEndpoint:
@@ -56,7 +58,7 @@ class RpcEndpoint:
         self,
         operations: Iterable[Operation[Any, Any]],
         run_operation: OperationRunner,
-        authenticate: Callable[[Request], Grant],
+        authenticate: Callable[[Request], ApiTokenGrant],
         group: ReplicaGroup,
     ) -> None:
         self._group = group
@@ -116,7 +118,7 @@ class RpcEndpoint:
         return Response(body, status, headers | HEADERS_BY_STATUS.get(status, {}))
 
     async def _validate_and_run(
-        self, grant: Grant, document: Any, scope: Scope, deadline: asyncio.Timeout
+        self, grant: ApiTokenGrant, document: Any, scope: Scope, deadline: asyncio.Timeout
     ) -> dict[str, Any]:
         """Check the method, the right and the parameters of a request, and run its operation.
 

@@ -17,7 +17,7 @@ from bot.config.messaging import parse_redis_url
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.messaging.bus.factory import open_bus
-from bot.messaging.events.event import Event, list_event_types, parse_event_types
+from bot.messaging.events.event import FeedEvent, list_event_types, parse_event_types
 from bot.messaging.events.formats import FORMATS, format_timestamp
 from bot.messaging.tokens import validate_token_name
 from bot.record import codec
@@ -45,7 +45,7 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     wanted_types = parse_event_types(types)
     group = options["group"]
 
-    def print_event(event: Event) -> None:
+    def print_event(event: FeedEvent) -> None:
         if not wanted_types or event.type in wanted_types:
             click.echo(
                 replace_hidden_characters(
@@ -99,12 +99,15 @@ async def _consume_as_group(
         await bus.close()
 
 
-def format_event(event: Event) -> str:
+def format_event(event: FeedEvent) -> str:
     """Format an event as one line of text: its time, its type, its items and its remaining data."""
     data = dict(event.data)
     words = [str(event.item)]
     if event.other is not None:
         relation = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
         words += [str(relation), str(event.other)]
-    words += [f"{name}={codec.dump(value).decode().strip(chr(34))}" for name, value in data.items()]
+    words += [
+        f"{name}={codec.encode_document(value).decode().strip(chr(34))}"
+        for name, value in data.items()
+    ]
     return f"{format_timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"

@@ -24,13 +24,13 @@ from bot.record.action import (
     ActionId,
     React,
     Reaction,
-    Refresh,
+    RefreshItemAspect,
     Unreact,
-    Withdraw,
+    WithdrawOwnComment,
     make_action_id,
 )
 from bot.record.entry import Entry
-from bot.record.leaving import DeleteReplies, RepliesKept
+from bot.record.leaving import DeleteReplies, EditedRepliesKept
 from bot.record.payload import Decided, Done, Failed
 from bot.state.feature_tables.claims import CLAIMS, MARKS
 from bot.state.model import State
@@ -60,13 +60,13 @@ class CreatedObject:
     stays: str = ""
     """The reason why ``ecos leave`` does not remove the object. It is empty if the object can be removed."""
     reply: tuple[ActionId, str] | None = None
-    """For a comment, the action that posted it and the text that ecos wrote, as in ``ThreadLeft.replies``."""
+    """For a comment, the action that posted it and the text that ecos wrote, as in ``LeaveThreadRequested.replies``."""
     reaction: tuple[CommentId | None, Reaction] | None = None
-    """For a reaction, the comment that it is on (if any) and its kind, as in ``ThreadLeft.reactions``."""
+    """For a reaction, the comment that it is on (if any) and its kind, as in ``LeaveThreadRequested.reactions``."""
 
 
 @dataclass(slots=True)
-class Footprint:
+class CreatedObjectTracker:
     """Reads the log incrementally to track which objects ecos has put on GitHub."""
 
     _last_read_index: Index = Index(0)
@@ -128,7 +128,7 @@ class Footprint:
                 )
             case Unreact(item, comment, reaction):
                 objects.pop(React(item, comment, reaction), None)
-            case Withdraw(_, comment):
+            case WithdrawOwnComment(_, comment):
                 objects.pop(comment, None)
             case DeleteReplies():
                 self._forget_deleted_replies(action, done)
@@ -142,7 +142,7 @@ class Footprint:
             case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):
                 issue = IssueId(action.repo, filed.number)
                 objects[issue] = CreatedObject("filed issue", issue, stays=REASON_FILED_ISSUE)
-            case _ if done.comment is not None and not isinstance(action, Refresh):
+            case _ if done.comment is not None and not isinstance(action, RefreshItemAspect):
                 self._comment_by_action[done.action] = done.comment
                 reply = done.action, done.text or ""
                 objects[done.comment] = CreatedObject("comment", action.item, reply=reply)
@@ -154,7 +154,7 @@ class Footprint:
 
         A spared comment is marked as edited by a person, unless ecos itself changed the text.
         """
-        kept_replies = done.details.get(RepliesKept)
+        kept_replies = done.details.get(EditedRepliesKept)
         for reply_action, text in action.replies:
             created = self._objects.pop(comment := self._comment_by_action.get(reply_action), None)
             if (
@@ -207,7 +207,7 @@ def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
     for item, marked in MARKS.of(state).items():
         refused = {refusal.what for refusal in state.refused.get(item, ())}
         for login in {*marked.ours} & {*marked.marks.assignees}:
-            assignment_key = Assign(item, login).desired_key
+            assignment_key = Assign(item, login).updated_property_key
             if (
                 item in CLAIMS.of(state)
                 or assignment_key in refused

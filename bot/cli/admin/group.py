@@ -26,7 +26,7 @@ from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.group import AUTHORITY_NAME, read_group_file
 from bot.config.pbft import FIXED_MEMBERS_MESSAGE
 from bot.errors import Misconfigured, UserMistake
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
 
 _NO_TRANSFER_IN_PBFT = (
@@ -117,7 +117,9 @@ def send_group_request(
     )
 
 
-def add_member(environment: Mapping[str, str], files: GroupFolder, seat: Seat) -> GroupStatus:
+def add_member(
+    environment: Mapping[str, str], files: GroupFolder, seat: GroupMemberSeat
+) -> GroupStatus:
     """Write the files for a new member, add it to the running group, and return the group's status.
 
     If the request is refused, the files are deleted again. After an outage they stay, since the member may

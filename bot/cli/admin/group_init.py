@@ -39,7 +39,7 @@ from bot.log.reader import LedgerReader
 from bot.log.schema import describe_read_error
 from bot.messaging.tokens import build_token_import
 from bot.orchestrator.runtime.recovery import refuse_newer_ledger
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 from bot.system.private_files import make_private_folder
 
 MEMBER_SYNTAX = "NAME=HOST:PORT"
@@ -146,7 +146,7 @@ def init_command(
 def init_group(
     data_folder: Path,
     files: GroupFolder,
-    seats: Sequence[Seat],
+    seats: Sequence[GroupMemberSeat],
     etcd: EtcdAddress | None = None,
     backup: Path | None = None,
 ) -> int:
@@ -166,7 +166,10 @@ def init_group(
 
 
 def init_pbft_group(
-    data_folder: Path, files: GroupFolder, seats: Sequence[Seat], backup: Path | None = None
+    data_folder: Path,
+    files: GroupFolder,
+    seats: Sequence[GroupMemberSeat],
+    backup: Path | None = None,
 ) -> int:
     """Create a PBFT group of ``seats``, and return the number of log entries that it begins with.
 
@@ -217,7 +220,7 @@ def _open_ledger_for_new_group(
         undo.close()
 
 
-def parse_seat(text: str) -> Seat:
+def parse_seat(text: str) -> GroupMemberSeat:
     """Parse a member that is written as ``NAME=HOST:PORT``, optionally followed by repositories after commas.
 
     The member prefers the jobs of these repositories. If none is listed, it prefers those of the repository
@@ -237,7 +240,7 @@ def parse_seat(text: str) -> Seat:
             raise Misconfigured(
                 f"{quote_for_error(repository)} is no repository: put spaces between members"
             )
-    return Seat(name, address, "", tuple(repositories) or (name,))
+    return GroupMemberSeat(name, address, "", tuple(repositories) or (name,))
 
 
 def describe_fault_tolerance(member_count: int, *, etcd: bool) -> str:
@@ -256,7 +259,7 @@ def describe_fault_tolerance(member_count: int, *, etcd: bool) -> str:
     return f"{member_count} members tolerate {failures}{even_size_note}."
 
 
-def render_start_instructions(files: GroupFolder, seat: Seat) -> str:
+def render_start_instructions(files: GroupFolder, seat: GroupMemberSeat) -> str:
     """Return the instructions for copying a member's files to its machine and starting it there."""
     file = files.get_config_path(seat.name)
     host = parse_host_and_port(seat.address)[0]
@@ -267,7 +270,7 @@ def render_start_instructions(files: GroupFolder, seat: Seat) -> str:
 
 
 def _render_pbft_instructions(
-    data_folder: Path, files: GroupFolder, replicas: Sequence[Seat], *, copied: bool
+    data_folder: Path, files: GroupFolder, replicas: Sequence[GroupMemberSeat], *, copied: bool
 ) -> Iterator[str]:
     """Yield the instructions for starting the executor and the replicas of a new PBFT group.
 

@@ -1,7 +1,7 @@
 """The command ``ecos leave``, which shows what ecos put on GitHub and, after confirmation, has the running
 bot remove it.
 
-Ending the adoption removes what ecos keeps up to date. One ``ThreadLeft`` for each thread removes the rest.
+Ending the adoption removes what ecos keeps up to date. One ``LeaveThreadRequested`` for each thread removes the rest.
 Both are in the log, so the bot goes on if this command is interrupted.
 """
 
@@ -13,7 +13,7 @@ from typing import Any
 
 import click
 
-from bot.cli.admin.footprint import REASON_EDITED, CreatedObject, Footprint
+from bot.cli.admin.footprint import REASON_EDITED, CreatedObject, CreatedObjectTracker
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.loopback import fetch_readiness_checks, send_operator_request
@@ -22,7 +22,7 @@ from bot.cli.terminal import json_option, pass_environment, require_confirmation
 from bot.errors import UserMistake
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
-from bot.record.leaving import DeleteReplies, ThreadLeft
+from bot.record.leaving import DeleteReplies, LeaveThreadRequested
 from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
@@ -60,7 +60,7 @@ class RemovalMonitor:
     """
 
     environment: Mapping[str, str]
-    footprint: Footprint = field(default_factory=Footprint)
+    footprint: CreatedObjectTracker = field(default_factory=CreatedObjectTracker)
     state: State = field(default_factory=State)
     things: list[CreatedObject] = field(default_factory=list)
     """All objects that ecos has on GitHub, sorted by kind, item and name."""
@@ -186,13 +186,15 @@ def _remove_objects(monitor: RemovalMonitor) -> None:
         ]
         requested.update(unrequested)
         for thread in _build_removal_requests(unrequested):
-            send_operator_request(monitor.environment, {"leave": codec.dump(thread).decode()})
+            send_operator_request(
+                monitor.environment, {"leave": codec.encode_document(thread).decode()}
+            )
         if not _wait_for_removal(monitor) or requested.issuperset(monitor.removable_objects):
             return
 
 
-def _build_removal_requests(objects: Sequence[CreatedObject]) -> Iterator[ThreadLeft]:
-    """Group ``objects`` by item, and yield a ``ThreadLeft`` request for each batch of them.
+def _build_removal_requests(objects: Sequence[CreatedObject]) -> Iterator[LeaveThreadRequested]:
+    """Group ``objects`` by item, and yield a ``LeaveThreadRequested`` request for each batch of them.
 
     Objects that go away with the adoption need no request and are left out.
     """
@@ -204,7 +206,7 @@ def _build_removal_requests(objects: Sequence[CreatedObject]) -> Iterator[Thread
         for start in range(0, len(item_objects), MAX_OBJECTS_PER_REQUEST):
             batch = item_objects[start : start + MAX_OBJECTS_PER_REQUEST]
             replies = tuple(created.reply for created in batch if created.reply)
-            yield ThreadLeft(
+            yield LeaveThreadRequested(
                 item, replies, tuple(created.reaction for created in batch if created.reaction)
             )
 

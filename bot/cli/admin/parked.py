@@ -17,7 +17,7 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
-from bot.record.payload import ParkedChoice
+from bot.record.payload import UnparkChoice
 from bot.state.views import WaitingRow, list_parked_causes
 
 
@@ -53,7 +53,7 @@ def list_command(environment: Mapping[str, str]) -> None:
 @pass_environment
 def retry_command(environment: Mapping[str, str], cause: str) -> None:
     """Decide CAUSE again: its id, or the GUID of its delivery."""
-    _retry_or_drop(environment, cause, ParkedChoice.RETRY)
+    _retry_or_drop(environment, cause, UnparkChoice.RETRY)
 
 
 @parked_command.command("drop")
@@ -62,10 +62,10 @@ def retry_command(environment: Mapping[str, str], cause: str) -> None:
 @pass_environment
 def drop_command(environment: Mapping[str, str], cause: str) -> None:
     """Drop CAUSE: it is not tried again, but stays in the log."""
-    _retry_or_drop(environment, cause, ParkedChoice.DROP)
+    _retry_or_drop(environment, cause, UnparkChoice.DROP)
 
 
-def _retry_or_drop(environment: Mapping[str, str], cause: str, verdict: ParkedChoice) -> None:
+def _retry_or_drop(environment: Mapping[str, str], cause: str, verdict: UnparkChoice) -> None:
     """Have the running bot retry or drop a parked cause, as ``verdict`` says, and print its answer."""
     with open_ledger_view(environment) as ledger_view:
         row = _find_parked_cause(strip_punctuation(cause), list_parked_causes(ledger_view.state))

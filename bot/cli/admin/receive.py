@@ -42,7 +42,7 @@ from bot.record.text import SALT_BYTES
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId
-from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
+from bot.webhooks.translate import IgnoredDelivery, Malformed, Texts, TranslatedDelivery, translate
 
 Environment = Mapping[str, str]
 
@@ -148,7 +148,7 @@ def _show_dry_run(
     return 0
 
 
-def _translate_webhook(event: str, delivery: DeliveryId, body: bytes) -> Translated | None:
+def _translate_webhook(event: str, delivery: DeliveryId, body: bytes) -> TranslatedDelivery | None:
     """Translate a webhook into ecos's own types, or return None if ecos ignores it.
 
     Raises UserMistake if the payload is malformed.
@@ -159,7 +159,7 @@ def _translate_webhook(event: str, delivery: DeliveryId, body: bytes) -> Transla
         raise UserMistake(
             f"ecos would answer 400: {malformed}{_describe_json_error(body)}"
         ) from None
-    return None if isinstance(translated, Ignored) else translated
+    return None if isinstance(translated, IgnoredDelivery) else translated
 
 
 def _describe_json_error(body: bytes) -> str:
@@ -214,7 +214,7 @@ def _build_dry_run(ledger_view: LedgerView, settings: Settings, ask: SendCall) -
 
 
 def _list_reasons_to_ignore(
-    ledger_view: LedgerView, state: State, cause: str, translated: Translated
+    ledger_view: LedgerView, state: State, cause: str, translated: TranslatedDelivery
 ) -> Iterator[str]:
     """Yield a note for each reason why the real bot would do nothing with this delivery."""
     if ledger_view.history.find_entries_by_key(cause):

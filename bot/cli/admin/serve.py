@@ -9,8 +9,8 @@ from pathlib import Path
 import click
 import structlog
 
-from bot.api.shared_socket import Shared
-from bot.app import Adapters, Bot
+from bot.api.shared_socket import SharedSocket
+from bot.app import Bot, ReplicaAdapters
 from bot.cli.client.service import describe_writer
 from bot.cli.client.supervised import attach_to_supervisor, end_with_parent
 from bot.cli.terminal import pass_settings
@@ -104,7 +104,7 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
     return settings
 
 
-async def _serve_until_stopped(settings: Settings, shared: Shared | None) -> None:
+async def _serve_until_stopped(settings: Settings, shared: SharedSocket | None) -> None:
     """Start the bot, print its addresses, and wait for a stop signal."""
     stop = create_stop_event()
     async with start_bot(settings, shared) as replica:
@@ -120,14 +120,16 @@ async def _serve_until_stopped(settings: Settings, shared: Shared | None) -> Non
 
 
 @asynccontextmanager
-async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIterator[Running]:
+async def start_bot(
+    settings: Settings, shared: SharedSocket | None = None
+) -> AsyncIterator[Running]:
     """Start the bot, and keep it running until the ``async with`` block ends.
 
     An outage that ends the bot after its start is raised as BrokenInvariant, unless a wrong setting caused
     it.
     """
     started = False
-    adapters = Adapters(dashboard=shared.dashboard if shared else None)
+    adapters = ReplicaAdapters(dashboard=shared.dashboard if shared else None)
     try:
         async with run_replica(settings, adapters=adapters, shared=shared) as replica:
             started = True

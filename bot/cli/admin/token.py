@@ -2,7 +2,7 @@
 
 import click
 
-from bot.api.arguments import Named, TokenRow
+from bot.api.arguments import NameArguments, TokenRow
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import show_table
@@ -42,7 +42,7 @@ def list_command(_: Nothing, rows: list[TokenRow]) -> None:
 
 
 @register_operation_subcommand(token_command, REVOKE_TOKEN)
-def revoke_command(token: Named, _: Nothing) -> None:
+def revoke_command(token: NameArguments, _: Nothing) -> None:
     """Revoke a token at once, also for open connections."""
     print_safe_text(f"{token.name} is revoked.")
 

@@ -27,11 +27,11 @@ from bot.github.client import HttpGitHub
 from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.worker import (
     JOBS_PER_QUEUE,
-    Assignment,
+    JobAssignment,
     JobWorker,
     Report,
-    Reported,
     ReportReply,
+    ReportWithQueue,
     wait_after_outage,
 )
 from bot.messaging.jsonrpc import Nothing
@@ -98,14 +98,14 @@ class RemoteJobSource:
     client: HttpxRpcClient
     queue: str
 
-    async def claim(self, worker: str, wait: float) -> Assignment | None:
+    async def claim(self, worker: str, wait: float) -> JobAssignment | None:
         request = TakeJob(
             self.queue, worker, min(wait, self.client.timeout_seconds / 2), __version__
         )
         return (await self.client.call(TAKE_JOB, request)).assignment
 
     async def report(self, report: Report) -> ReportReply:
-        return await self.client.call(REPORT_JOB, Reported(self.queue, report))
+        return await self.client.call(REPORT_JOB, ReportWithQueue(self.queue, report))
 
 
 async def _fetch_queue_names(client: HttpxRpcClient, report: Callable[[str], None]) -> list[str]:

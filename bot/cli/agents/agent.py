@@ -2,12 +2,12 @@
 
 import click
 
-from bot.api.arguments import Named
+from bot.api.arguments import NameArguments
 from bot.cli.agents.agent_setup import setup_command
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
 from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS, REVOKE_AGENT
-from bot.features.claims.tools.arguments import Added, AgentRow
+from bot.features.claims.tools.arguments import AddAgentResult, AgentRow
 from bot.frozen import replace
 from bot.messaging.jsonrpc import Nothing
 
@@ -24,7 +24,7 @@ def _split_repository_lists(row: AgentRow) -> AgentRow:
 
 
 @register_operation_subcommand(agent_command, ADD_AGENT, _split_repository_lists)
-def add_command(_: AgentRow, added: Added) -> None:
+def add_command(_: AgentRow, added: AddAgentResult) -> None:
     """Register an agent, and print its token this once. One from ecosystem.yml needs no options."""
     print_safe_text(added.token)
     click.echo(
@@ -42,7 +42,7 @@ def list_command(_: Nothing, rows: list[AgentRow]) -> None:
 
 
 @register_operation_subcommand(agent_command, REVOKE_AGENT)
-def revoke_command(_: Named, message: str) -> None:
+def revoke_command(_: NameArguments, message: str) -> None:
     """Remove an agent with its token, and end its claims."""
     print_safe_text(message)
 

@@ -23,13 +23,13 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
 from bot.features.claims.teams.model import (
-    Algorithm,
+    AssignmentAlgorithm,
     AssignTasks,
     FormTeam,
-    Mix,
     TeamCriteria,
+    TeamGoal,
+    TeamScoreWeights,
     UnassignedReason,
-    Weights,
 )
 from bot.features.claims.teams.operations import ASSIGN, FORM
 
@@ -39,7 +39,7 @@ MAX_TITLE_CHARACTERS = 50
 """The length at which the title of an item is cut off."""
 OutputBlock = str | list[tuple[str, ...]]
 """One piece of output: a line of text, or a table as a list of rows with the header first."""
-DEFAULT_WEIGHTS = asdict(Weights())
+DEFAULT_WEIGHTS = asdict(TeamScoreWeights())
 UNASSIGNED_REASON_TEXTS = {
     UnassignedReason.NO_ACCESS: "Nobody may work in the repository",
     UnassignedReason.NO_SKILL: "Nobody who may work there has a required skill",
@@ -65,7 +65,7 @@ def _parse_size_option(context: click.Context, parameter: click.Parameter, text:
 
 def _parse_weights_option(
     context: click.Context, parameter: click.Parameter, text: str | None
-) -> Weights:
+) -> TeamScoreWeights:
     """Parse ``--weights``, a comma-separated list of numbers that are given by position or as ``name=number``."""
     weights: dict[str, float] = {}
     parts = text.split(",") if text else []
@@ -79,14 +79,14 @@ def _parse_weights_option(
                 f"give {', '.join(DEFAULT_WEIGHTS)} a number from 0 to 999, each once: 0.8,0.2,0.9 or fit=1,size=0"
             )
         weights[name] = float(number)
-    return Weights(**weights)
+    return TeamScoreWeights(**weights)
 
 
 FORM_TEAM_OPTIONS = (
     click.Option(
         ["--skills"],
-        type=click.Choice([mix.value for mix in Mix], case_sensitive=False),
-        default=Mix.DIVERSE.value,
+        type=click.Choice([mix.value for mix in TeamGoal], case_sensitive=False),
+        default=TeamGoal.DIVERSE.value,
         help="The best score (default), the fewest members, or the best score without diversity.",
     ),
     click.Option(
@@ -106,8 +106,10 @@ FORM_TEAM_OPTIONS = (
 ASSIGN_TASKS_OPTIONS = (
     click.Option(
         ["--algorithm"],
-        type=click.Choice([algorithm.value for algorithm in Algorithm], case_sensitive=False),
-        default=Algorithm.HUNGARIAN.value,
+        type=click.Choice(
+            [algorithm.value for algorithm in AssignmentAlgorithm], case_sensitive=False
+        ),
+        default=AssignmentAlgorithm.HUNGARIAN.value,
         help="The best assignment (default), or one item after the other.",
     ),
     click.Option(["--apply"], is_flag=True, help="Offer the items, for 24 hours."),
@@ -117,14 +119,17 @@ ASSIGN_TASKS_OPTIONS = (
 def form_team(environment: Mapping[str, str], /, as_json: bool, **options: Any) -> None:
     """Ask the bot to form a team for the ready work, and print the team."""
     request = FormTeam(
-        TeamCriteria(Mix(options["skills"]), options["size"], options["weights"]), options["issue"]
+        TeamCriteria(TeamGoal(options["skills"]), options["size"], options["weights"]),
+        options["issue"],
     )
     _print_result(call_as_operator(environment, FORM, request), _render_team, as_json)
 
 
 def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **options: Any) -> None:
     """Ask the bot to match the ready items with agents and people, and print the assignment."""
-    request = AssignTasks(Algorithm(options["algorithm"]), options["issue"], options["apply"])
+    request = AssignTasks(
+        AssignmentAlgorithm(options["algorithm"]), options["issue"], options["apply"]
+    )
     _print_result(call_as_operator(environment, ASSIGN, request), _render_assignment, as_json)
 
 

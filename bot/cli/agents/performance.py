@@ -20,8 +20,8 @@ from bot.features.performance.report import (
     RUNNER_METRICS,
     TARGET_SHARE,
     WORK_METRICS,
-    Metric,
     MetricValues,
+    PerformanceMetric,
     build_performance_report,
     parse_metric_names,
 )
@@ -103,7 +103,7 @@ def _resolve_plan(reference: str, ledger_view: LedgerView) -> IssueId:
 
 
 def _render_report(
-    result: Mapping[str, Any], figures: Sequence[Metric], worked: int, claimed: bool
+    result: Mapping[str, Any], figures: Sequence[PerformanceMetric], worked: int, claimed: bool
 ) -> Iterator[str]:
     """Yield the lines of the report: a table for each group of metrics, the teams' members, and the metrics'
     definitions.
@@ -147,7 +147,7 @@ def _render_report(
     yield from (f"{figure.name:<{width}} {figure.definition}" for figure in figures)
 
 
-def _has_data(row: MetricValues, figures: Sequence[Metric]) -> bool:
+def _has_data(row: MetricValues, figures: Sequence[PerformanceMetric]) -> bool:
     """Return whether ``row`` has a value for any of ``figures``.
 
     The first figure of the work table and of the crews table is a number for everybody, so there zero counts
@@ -161,7 +161,7 @@ def _has_data(row: MetricValues, figures: Sequence[Metric]) -> bool:
 
 
 def _render_table(
-    title: str, rows: Sequence[tuple[str, MetricValues]], figures: Sequence[Metric]
+    title: str, rows: Sequence[tuple[str, MetricValues]], figures: Sequence[PerformanceMetric]
 ) -> Iterator[str]:
     lines = [[title, *(figure.name for figure in figures)]]
     lines += [
@@ -173,7 +173,7 @@ def _render_table(
         yield "  ".join((name.ljust(name_width), *map(str.rjust, cells, widths)))
 
 
-def _format_metric_value(value: float | None, figure: Metric) -> str:
+def _format_metric_value(value: float | None, figure: PerformanceMetric) -> str:
     if value is None:
         return "-"
     if figure.unit == "ms":

@@ -32,9 +32,9 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
-from bot.runner.agents.profiles import Profile, load_profile, load_profiles
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
 from bot.runner.connection import BotConnection
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.profile_changes import watch_profile
@@ -156,14 +156,14 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
     )
 
 
-async def run_profile(environment: Mapping[str, str], profile: Profile) -> None:
+async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfile) -> None:
     """Run agents as ``ecos run --agent PROFILE`` does, but in the running event loop, until Ctrl-C."""
     await _run_agents(environment, Options(**run_command.make_context("run", []).params), profile)
 
 
 @asynccontextmanager
 async def _open_runner_parts(
-    environment: Mapping[str, str], options: Options, profile: Profile
+    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
 ) -> AsyncIterator[RunnerParts]:
     """Yield what a runner works with: the connections to the bot and to GitHub, its folder and its workspaces.
 
@@ -187,13 +187,13 @@ async def _open_runner_parts(
             bot=bot,
             folder=folder,
             pulls=pulls,
-            workspaces=Workspaces(folder.work_folder, pulls, terminal.environment),
+            workspaces=WorkspaceStore(folder.work_folder, pulls, terminal.environment),
             environment=terminal.environment,
             report=partial(print_event, terminal.redaction),
         )
 
 
-def _describe_runner(profile: Profile, options: Options, runner: str) -> dict[str, Any]:
+def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str) -> dict[str, Any]:
     """Return the fields of a request for work that come from the profile."""
     slots = options.slots or profile.limits.get("slots", 1)
     return {
@@ -204,7 +204,9 @@ def _describe_runner(profile: Profile, options: Options, runner: str) -> dict[st
     }
 
 
-def _change_profile(runner: AgentRunner, options: Options, name: str, profile: Profile) -> None:
+def _change_profile(
+    runner: AgentRunner, options: Options, name: str, profile: AgentLaunchProfile
+) -> None:
     """Switch a running runner to a changed profile. Raises Misconfigured if the bot would not accept its limits."""
     try:
         request = from_plain(runs.Next, _describe_runner(profile, options, name))
@@ -238,7 +240,9 @@ def _has_agent_token(environment: Mapping[str, str]) -> bool:
     return bool(read_variables_with_defaults(environment)["ECOS_TOKEN"])
 
 
-async def _run_agents(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
+async def _run_agents(
+    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
+) -> int:
     """Set up the runner, let it work until it ends or is stopped, and return the exit code."""
     async with _open_runner_parts(environment, options, profile) as parts:
         parts.check_programs()
@@ -304,7 +308,9 @@ async def _run_until_stopped(runner: AgentRunner) -> bool:
     return stopped
 
 
-async def _show_dry_run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
+async def _show_dry_run(
+    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
+) -> int:
     """Print the jobs that the runner would start, without starting any, and return the exit code."""
     async with _open_runner_parts(environment, options, profile) as parts:
         request = await _build_work_request(parts, options, "dry-run")
@@ -323,7 +329,7 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
 
 
 async def _describe_planned_job(
-    parts: RunnerParts, job: runs.Job, context: ContextReport
+    parts: RunnerParts, job: runs.RunnerJob, context: ContextReport
 ) -> dict[str, Any]:
     """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
     workspace = await parts.get_workspace(job)

@@ -14,7 +14,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import Misconfigured
 from bot.record.plain import to_plain
-from bot.runner.agents.profiles import Profile, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.program import Git, check_git_version
 from bot.runner.github import RunnerGitHub
 from bot.runner.profile_check import ProfileFinding, check_agent, check_push_access
@@ -69,7 +69,10 @@ def _parse_repository_option(text: str) -> RepoName:
 
 
 async def _check_profile(
-    environment: Mapping[str, str], profile: Profile, repository: RepoName | None, scratch: Path
+    environment: Mapping[str, str],
+    profile: AgentLaunchProfile,
+    repository: RepoName | None,
+    scratch: Path,
 ) -> list[ProfileFinding]:
     """Check that the user's token may push and that the profile's agent works, and return the findings."""
     terminal: Terminal = click.get_current_context().obj

@@ -31,7 +31,7 @@ from bot.config.variables import GITHUB_API, read_variables_with_defaults
 from bot.errors import Misconfigured, UserMistake
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST, SET
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
@@ -50,28 +50,28 @@ _HELP_BY_LIMIT = {
     "open_pull_requests": "Start no new issue while so many wait for review.",
 }
 _TEXT_BY_ENDING: dict[str | None, str] = {
-    AttemptEnding.PULL_REQUEST: "its work is in the pull request",
-    AttemptEnding.NO_CHANGE: "the agent changed nothing",
-    AttemptEnding.TESTS_FAILED: "the tests failed",
-    AttemptEnding.REFUSED: "the changes could not be published as they were",
-    AttemptEnding.CRASHED: "the agent crashed",
-    AttemptEnding.SILENT: "the agent was silent for too long",
-    AttemptEnding.LIMIT: "stopped at a limit",
-    AttemptEnding.VANISHED: "its runner stopped answering",
-    AttemptEnding.WORKFLOW_FILES: "it changed workflow files",
-    AttemptEnding.FOREIGN_COMMITS: "other commits could not be merged",
-    AttemptEnding.STOPPED: "the agent was stopped",
-    AttemptEnding.ASKED: "the agent asked a question",
-    AttemptEnding.BLOCKED: "the issue was blocked",
-    AttemptEnding.AGENT_FAILED: "the agent failed even on a trivial task",
-    AttemptEnding.BASE_FAILED: "the tests fail on the base branch too",
-    AttemptEnding.SIGN_IN: "the agent was not signed in",
-    AttemptEnding.QUOTA: "the agent's quota was used up",
-    AttemptEnding.SIGNING: "the commit could not be signed",
-    AttemptEnding.NO_PROGRAM: "a program was missing",
-    AttemptEnding.CLONE_FAILED: "the clone failed",
-    AttemptEnding.SETUP_FAILED: "the set-up failed",
-    AttemptEnding.PUSH_FAILED: "the push or the pull request failed",
+    AgentAttemptEnding.PULL_REQUEST: "its work is in the pull request",
+    AgentAttemptEnding.NO_CHANGE: "the agent changed nothing",
+    AgentAttemptEnding.TESTS_FAILED: "the tests failed",
+    AgentAttemptEnding.REFUSED: "the changes could not be published as they were",
+    AgentAttemptEnding.CRASHED: "the agent crashed",
+    AgentAttemptEnding.SILENT: "the agent was silent for too long",
+    AgentAttemptEnding.LIMIT: "stopped at a limit",
+    AgentAttemptEnding.VANISHED: "its runner stopped answering",
+    AgentAttemptEnding.WORKFLOW_FILES: "it changed workflow files",
+    AgentAttemptEnding.FOREIGN_COMMITS: "other commits could not be merged",
+    AgentAttemptEnding.STOPPED: "the agent was stopped",
+    AgentAttemptEnding.ASKED: "the agent asked a question",
+    AgentAttemptEnding.BLOCKED: "the issue was blocked",
+    AgentAttemptEnding.AGENT_FAILED: "the agent failed even on a trivial task",
+    AgentAttemptEnding.BASE_FAILED: "the tests fail on the base branch too",
+    AgentAttemptEnding.SIGN_IN: "the agent was not signed in",
+    AgentAttemptEnding.QUOTA: "the agent's quota was used up",
+    AgentAttemptEnding.SIGNING: "the commit could not be signed",
+    AgentAttemptEnding.NO_PROGRAM: "a program was missing",
+    AgentAttemptEnding.CLONE_FAILED: "the clone failed",
+    AgentAttemptEnding.SETUP_FAILED: "the set-up failed",
+    AgentAttemptEnding.PUSH_FAILED: "the push or the pull request failed",
 }
 _EXHAUSTIBLE_LIMITS = ("attempts", "turns", "minutes", "dollars")
 """The values of a run's ``needs`` which mean that it has used up a limit. ``ecos run retry`` releases these runs."""

@@ -82,7 +82,7 @@ async def _offer_labels(parts: RunnerParts, plan: str) -> None:
             await _label_if_unchanged(parts, issue, inspection.label)
 
 
-async def _label_if_unchanged(parts: RunnerParts, issue: runs.Candidate, label: str) -> None:
+async def _label_if_unchanged(parts: RunnerParts, issue: runs.InspectedIssue, label: str) -> None:
     """Set the label, unless GitHub has another text than the one that the operator was asked about.
 
     An edit after this check is so close to the label that the label does not approve it.
@@ -99,7 +99,7 @@ async def _label_if_unchanged(parts: RunnerParts, issue: runs.Candidate, label: 
     )
 
 
-def _ask_for_approval(issue: runs.Candidate) -> bool:
+def _ask_for_approval(issue: runs.InspectedIssue) -> bool:
     """Return whether an agent may read the issue, asking the operator if its text is not approved yet.
 
     An outsider's text is shown as the agent would get it.
@@ -120,7 +120,7 @@ def _ask_for_approval(issue: runs.Candidate) -> bool:
     return click.confirm("An agent will follow it, with your rights. Approve it?", err=True)
 
 
-async def _send_start_request(parts: RunnerParts, issue: runs.Candidate, profile: str) -> None:
+async def _send_start_request(parts: RunnerParts, issue: runs.InspectedIssue, profile: str) -> None:
     """Tell the bot that the operator wants ``issue`` to run, with the digest of the text that the operator
     approved, if any.
     """

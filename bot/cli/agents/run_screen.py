@@ -20,8 +20,8 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
-from bot.record.clients import AttemptEnding
-from bot.runner.attempt import Attempt
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.attempt import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
@@ -33,13 +33,13 @@ _RIGHT_MARGIN_COLUMNS = 4
 _COLUMN_NAMES = ("slot", "item", "attempt", "state", "time", "cost")
 _ENDINGS_WITH_LOG_HINT = (
     *(
-        AttemptEnding.NO_CHANGE,
-        AttemptEnding.TESTS_FAILED,
-        AttemptEnding.CRASHED,
-        AttemptEnding.SILENT,
+        AgentAttemptEnding.NO_CHANGE,
+        AgentAttemptEnding.TESTS_FAILED,
+        AgentAttemptEnding.CRASHED,
+        AgentAttemptEnding.SILENT,
     ),
-    *(AttemptEnding.SIGN_IN, AttemptEnding.QUOTA, AttemptEnding.SETUP_FAILED),
-    *(AttemptEnding.AGENT_FAILED, AttemptEnding.BASE_FAILED),
+    *(AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA, AgentAttemptEnding.SETUP_FAILED),
+    *(AgentAttemptEnding.AGENT_FAILED, AgentAttemptEnding.BASE_FAILED),
 )
 """The endings of an attempt whose line points the user to ``ecos run logs``."""
 
@@ -117,7 +117,7 @@ def build_slot_table(runner: AgentRunner) -> Table:
     return table
 
 
-def _format_attempt_row(attempt: Attempt) -> tuple[str, ...]:
+def _format_attempt_row(attempt: AttemptExecutor) -> tuple[str, ...]:
     job = attempt.job
     (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (

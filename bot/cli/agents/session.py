@@ -30,7 +30,7 @@ from bot.cli.output.markdown import show_table
 from bot.cli.terminal import confirm_erasure, json_option, pass_settings
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.sessions import operations
-from bot.record.session import NoteKind, Strategy
+from bot.record.session import NoteConsistencyStrategy, NoteKind
 from bot.state.feature_tables.sessions import parse_iso_time
 
 TypedOptions = dict[str, Any]
@@ -59,8 +59,11 @@ _SESSION_NAME_PATTERN = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
 """Matches a word that can name a session: its id, or an issue."""
 _START_HINT = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
 _STRATEGY_DESCRIPTIONS = {
-    Strategy.EVENTUAL: "every replica accepts notes, also while it is cut off, and Yjs clients can join",
-    Strategy.STRONG: "every note goes through the log, so all see one order. A replica that is cut off accepts none",
+    NoteConsistencyStrategy.EVENTUAL: "every replica accepts notes, also while it is cut off, and Yjs clients can join",
+    NoteConsistencyStrategy.STRONG: (
+        "every note goes through the log, so all see one order. "
+        "A replica that is cut off accepts none"
+    ),
 }
 
 
@@ -79,7 +82,7 @@ _STRATEGY_DESCRIPTIONS = {
 @click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
 @click.option(
     "--sync-strategy",
-    type=click.Choice([strategy.value for strategy in Strategy]),
+    type=click.Choice([strategy.value for strategy in NoteConsistencyStrategy]),
     help="A Yjs document (the default), or through the log.",
 )
 @click.option("--join", is_flag=True, help="Take part, and read it.")

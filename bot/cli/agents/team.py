@@ -5,14 +5,14 @@ from dataclasses import replace
 
 import click
 
-from bot.api.arguments import Named
+from bot.api.arguments import NameArguments
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import show_table
 from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.operations import LIST, RESET, SET
 from bot.messaging.jsonrpc import Nothing
-from bot.record.policy import MAX_SKILL_LEVEL, Profile
+from bot.record.policy import MAX_SKILL_LEVEL, WorkerSkillProfile
 
 EMPTY_ROSTER_MESSAGE = (
     "There are no agents or people to give work to.\n"
@@ -33,7 +33,7 @@ def _split_skill_lists(change: ProfileChange) -> ProfileChange:
 
 
 @register_operation_subcommand(team_command, SET, _split_skill_lists)
-def set_command(_: ProfileChange, now: Profile) -> None:
+def set_command(_: ProfileChange, now: WorkerSkillProfile) -> None:
     """Change an agent, or add or change a person (@LOGIN). Offers follow, claims stay."""
     print_safe_text(
         f"{now.name}: capacity {now.capacity}; skills: {format_skills(dict(now.skills))}"
@@ -41,7 +41,7 @@ def set_command(_: ProfileChange, now: Profile) -> None:
 
 
 @register_operation_subcommand(team_command, RESET)
-def reset_command(_: Named, message: str) -> None:
+def reset_command(_: NameArguments, message: str) -> None:
     """Go back to ecosystem.yml. A person who is not in it is removed."""
     print_safe_text(message)
 

@@ -149,10 +149,10 @@ def _fill_withheld_titles(environment: Mapping[str, str], rows: list[dict[str, A
 def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
     """Print the events of the caller's inbox as they arrive, beginning after the cursor ``after``, or now."""
     from bot.api.event_client import EventFollower  # noqa: PLC0415
-    from bot.messaging.events.event import Event  # noqa: PLC0415
+    from bot.messaging.events.event import FeedEvent  # noqa: PLC0415
     from bot.messaging.events.inbox import summarize_event  # noqa: PLC0415
 
-    def print_event(event: Event) -> None:
+    def print_event(event: FeedEvent) -> None:
         if wants_json():
             click.echo(json.dumps(summarize_event(event)))
         else:

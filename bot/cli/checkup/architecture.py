@@ -15,8 +15,8 @@ from bot.cli.agents.session import call_tool, require_ok
 from bot.cli.checkup.design.model import (
     DesignFinding,
     GroupLayout,
+    InspectedSetup,
     QueueOverview,
-    Setup,
     report_unchecked,
 )
 from bot.cli.checkup.design.plans import list_sessions_that_can_diverge
@@ -25,7 +25,7 @@ from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
 from bot.cli.client.service import fetch_bot_report
 from bot.cluster.group.local import LocalGroup
-from bot.cluster.group.roster import Roster
+from bot.cluster.group.roster import MemberRoster
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.crews import KEY_FILE_VARIABLE, read_crew_settings
 from bot.config.folder import find_ledger_to_read, get_bus_path, get_local_group_path
@@ -44,7 +44,7 @@ from bot.messaging.bus.sqlite import read_consumer_lag
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import TOKENS_LOG_KEY, GrantIndex, read_token_file
 from bot.operations import LIST_JOBS
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
 from bot.system.clock import wall_clock
@@ -61,7 +61,7 @@ _CLEARED_VARIABLES = dict.fromkeys(
 class SetupDescription:
     """A set-up, together with the sources that it was read from and any doubts about them."""
 
-    setup: Setup
+    setup: InspectedSetup
     read: list[str]
     """The sources that ``setup`` was read from, as they are shown to the user."""
     doubts: list[DesignFinding]
@@ -90,7 +90,7 @@ def describe_setup(
             if isinstance(ledger_view.history, LedgerReader)
             else None
         )
-        roster = Roster(str(owner).split()[-1], ledger_view.history) if owner else None
+        roster = MemberRoster(str(owner).split()[-1], ledger_view.history) if owner else None
         tokens = _read_token_grants(ledger_view.history, data_folder)
     files = (
         _read_group_folder(folder, roster)
@@ -105,7 +105,7 @@ def describe_setup(
     )
     running = report.get("running", True)
     idle = _count_jobs_in_idle_queues(environment) if running else None
-    setup = Setup(
+    setup = InspectedSetup(
         state=replace(state, policy=read_policy(Path(policy_path))) if policy_path else state,
         ledger=ledger,
         group=_describe_group(files, roster, report),
@@ -161,7 +161,7 @@ def _count_jobs_in_idle_queues(environment: Mapping[str, str]) -> dict[str, int]
     )
 
 
-def _read_token_grants(history: HistoryReader, data_folder: Path) -> tuple[Grant, ...]:
+def _read_token_grants(history: HistoryReader, data_folder: Path) -> tuple[ApiTokenGrant, ...]:
     """Return the grants of all tokens: from the log if it has them, and otherwise from the data folder's token file."""
     logged = GrantIndex(history)
     logged.load_from_log()
@@ -194,7 +194,7 @@ def _is_member_file(path: Path) -> bool:
     return bool(re.search(rb"(?m)^(founder|listen|certificate):", without_utf16))
 
 
-def _read_group_folder(folder: Path, roster: Roster | None) -> _MemberFiles:
+def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFiles:
     """Read the member files in ``folder``, which must all belong to one group, and to that of ``roster`` if
     there is one.
 
@@ -215,7 +215,7 @@ def _read_group_folder(folder: Path, roster: Roster | None) -> _MemberFiles:
 
 
 def _read_default_group_folder(
-    data_folder: Path, roster: Roster | None, *, ledger: bool
+    data_folder: Path, roster: MemberRoster | None, *, ledger: bool
 ) -> _MemberFiles:
     """Read the member files from the first of the default folders that has files of the right group.
 
@@ -236,7 +236,7 @@ def _read_default_group_folder(
 
 
 def _describe_group(
-    files: _MemberFiles, roster: Roster | None, report: Mapping[str, Any]
+    files: _MemberFiles, roster: MemberRoster | None, report: Mapping[str, Any]
 ) -> GroupLayout | None:
     """Describe the group's members, machines and consensus engine, or return None if there is no group.
 
@@ -293,7 +293,7 @@ def _normalize_host(host: str) -> str | None:
 
 
 def _fetch_session_deciders(
-    environment: Mapping[str, str], setup: Setup
+    environment: Mapping[str, str], setup: InspectedSetup
 ) -> Iterator[tuple[SessionId, frozenset[str]]]:
     """Yield each session whose copies can differ, with the participants who took tasks or wrote decisions in it.
 

@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, Status, report_ok, report_skipped, report_warning
+from bot.cli.checkup.finding import DoctorFinding, Status, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
@@ -31,7 +31,7 @@ _SELF_HOSTED_PROVIDERS = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
 
 def check_crews(
     environment: Mapping[str, str], state: State | None, now: Instant
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Yield a finding each for the crews' interpreter, model, key and budget.
 
     Problems are only warnings, since drafts are made without a model if no crew works. ``state`` is None if
@@ -53,7 +53,7 @@ def check_crews(
     yield from budget
 
 
-def _check_interpreter(python: Path) -> Finding:
+def _check_interpreter(python: Path) -> DoctorFinding:
     """Check that the interpreter ``python`` runs and has a supported version of CrewAI."""
     subject = "crews, interpreter"
     consequence = "so drafts are made without a model"
@@ -88,7 +88,7 @@ def _check_interpreter(python: Path) -> Finding:
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
-def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
+def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[DoctorFinding]:
     """Yield the findings on the model and its key. The model gets a test question only if ``may_ask`` is true."""
     model = settings.model
     subject = "crews, model"
@@ -109,7 +109,7 @@ def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
     yield key_finding
 
 
-def _check_model_key(model: ModelSettings) -> Finding:
+def _check_model_key(model: ModelSettings) -> DoctorFinding:
     subject = "crews, key"
     provider = model.name.partition("/")[0].upper().replace("-", "_")
     if model.key:
@@ -121,7 +121,7 @@ def _check_model_key(model: ModelSettings) -> Finding:
     )
 
 
-def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
+def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> DoctorFinding:
     """Check how much of the crews' daily budget is left, based on today's (UTC) use in the log."""
     spent = get_model_usage_today(state, now)
     left = crew_settings.day.subtract(spent)

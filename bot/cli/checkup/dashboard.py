@@ -2,7 +2,13 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
 from bot.cli.checkup.registration import RegisteredApp
 from bot.cli.new_app.manifest import describe_sign_in_limit
 from bot.config.dashboard import (
@@ -20,7 +26,7 @@ from bot.errors import Misconfigured
 
 def check_dashboard(
     environment: Mapping[str, str], app: RegisteredApp | None = None
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Yield the findings on the dashboard's address, sign-in and access settings, or none if there is no dashboard."""
     try:
         settings = read_dashboard_settings(read_variables_with_defaults(environment))

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning
 from bot.cli.checkup.registration import AskViaBot, require_answer_body
 from bot.cli.output.formatting import format_count
 from bot.errors import Outage
@@ -11,7 +11,7 @@ from bot.github.port import GitHubAnswer
 from bot.github.reconcile import IGNORED_DELIVERY_STATUS, DeliveryAttempt, read_delivery_attempts
 from bot.github.registration import DELIVERIES_PATH
 from bot.log.history import HistoryReader
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.record import codec
@@ -27,7 +27,9 @@ MAX_DELIVERIES_SHOWN = 5
 _REMEDY = "check that GitHub can reach this server"
 
 
-def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_known_missing_deliveries(
+    state: State, report: Mapping[str, Any]
+) -> Iterator[DoctorFinding]:
     """Warn of the deliveries that the bot itself has logged as missing, and of what keeps it from looking for more."""
     if state.missed:
         listing = _format_missing_deliveries(
@@ -43,7 +45,7 @@ def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> I
 
 def compare_deliveries_with_log(
     ask: AskViaBot, app: int, history: HistoryReader, state: State
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Compare the newest page of GitHub's list of webhook deliveries with the log, and report those that are
     missing.
     """
@@ -84,7 +86,7 @@ def compare_deliveries_with_log(
 
 def _report_newly_missing(
     missing: Mapping[str, DeliveryAttempt], now: Instant
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Yield a finding for the ``missing`` deliveries, which the log does not record as missing yet.
 
     It is no warning if all of them were sent only seconds ago.
@@ -95,7 +97,7 @@ def _report_newly_missing(
         [(attempt.at, cause, attempt.event) for cause, attempt in missing.items()]
     )
     message = f"the log lacks {format_count(len(missing), 'webhook')} that GitHub sent: {listing}"
-    if min(attempt.at for attempt in missing.values()) > now - Limits().grace:
+    if min(attempt.at for attempt in missing.values()) > now - ReplicaLimits().grace:
         yield report_skipped(SUBJECT, f"{message}; that was seconds ago, so run this again")
     else:
         yield report_warning(SUBJECT, f"{message}; {_REMEDY}")

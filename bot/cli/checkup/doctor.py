@@ -12,7 +12,7 @@ from bot.cli.checkup import deliveries, machine, polling, registration
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
 from bot.cli.checkup.finding import (
-    Finding,
+    DoctorFinding,
     Status,
     report_ok,
     report_skipped,
@@ -120,7 +120,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     return 0 if passed else 1
 
 
-def _render_findings(findings: Sequence[Finding], *, everything: bool) -> Iterator[str]:
+def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> Iterator[str]:
     """Yield one line for each finding, the worst first. Unless ``everything`` is set, most passed checks are
     only counted.
     """
@@ -138,8 +138,8 @@ def _render_findings(findings: Sequence[Finding], *, everything: bool) -> Iterat
 
 
 def _run_checks(
-    environment: Mapping[str, str], settings_fault: Finding | None, member: str | None
-) -> Iterator[Finding]:
+    environment: Mapping[str, str], settings_fault: DoctorFinding | None, member: str | None
+) -> Iterator[DoctorFinding]:
     """Run all checks that suit this installation, and yield their findings.
 
     ``settings_fault`` says why the settings file cannot be used, if so. It replaces the findings on single
@@ -214,7 +214,7 @@ def _run_checks(
         yield from check_crews(environment, state, wall_clock())
 
 
-def _drop_passed_findings(findings: Iterable[Finding]) -> Iterator[Finding]:
+def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorFinding]:
     """Return the findings without those that passed.
 
     This is for checks that lacked the settings or the log, where a pass cannot be trusted.
@@ -228,7 +228,7 @@ def _check_github(
     state: State | None,
     run_mode: polling.RunMode,
     keyless: bool,
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Run the checks that ask GitHub: the user's token or the App, the required checks, and the webhook deliveries."""
     owners = name_lookup.list_ecosystem_owners(state or State())
     try:
@@ -258,7 +258,7 @@ def _is_scan_without_app(environment: Mapping[str, str]) -> bool:
     return False
 
 
-def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[Finding]:
+def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Run the checks that suit a data folder which a scan has filled and no bot has used yet."""
     if get_settings_path(get_data_dir(environment)).exists():
         start_advice = "start it with `ecos up`, or with `ecos serve --poll`"
@@ -284,7 +284,7 @@ def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[Finding]:
 
 def _check_served_accounts(
     state: State, report: Mapping[str, Any], app: RegisteredApp | None
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Check that ecos works for at least one account, and does not stand back for another installation.
 
     With an App, an account in the log counts as served only if GitHub lists its installation too.
@@ -313,7 +313,7 @@ def _check_served_accounts(
 
 def _check_bot_report(
     state: State, history: HistoryReader, report: Mapping[str, Any], *, running: bool
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Check what the running bot says in its ``report``: deliveries, signatures, its group, messaging and
     waiting work.
     """
@@ -335,7 +335,7 @@ def _check_bot_report(
             yield _check_waiting_work(wait, wall_clock())
 
 
-def _check_waiting_work(wait: Wait, now: int) -> Finding:
+def _check_waiting_work(wait: Wait, now: int) -> DoctorFinding:
     """Return the finding for work that waits. It passes only if the bot is working on it and it has not stalled."""
     if wait.why != IN_PROGRESS_REASON:
         return report_warning("waits", str(wait))
@@ -346,7 +346,7 @@ def _check_waiting_work(wait: Wait, now: int) -> Finding:
     return report_ok("waits", str(wait))
 
 
-def _check_webhook_signatures(report: Mapping[str, Any]) -> Iterator[Finding]:
+def _check_webhook_signatures(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     signatures = report.get("signatures")
     if signatures is None or "polling" in report:
         return

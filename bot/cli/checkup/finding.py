@@ -18,7 +18,7 @@ class Status(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class DoctorFinding:
     """The result of one check of ``ecos doctor``, which is printed as one line."""
 
     verdict: Status
@@ -31,21 +31,21 @@ class Finding:
         return f"{self.verdict:<5}  {self.about}: {self.words}"
 
 
-def report_ok(subject: str, message: str) -> Finding:
+def report_ok(subject: str, message: str) -> DoctorFinding:
     """Return a finding for a check that passed."""
-    return Finding(Status.OK, subject, message)
+    return DoctorFinding(Status.OK, subject, message)
 
 
-def report_skipped(subject: str, message: str) -> Finding:
+def report_skipped(subject: str, message: str) -> DoctorFinding:
     """Return a finding for a check that cannot be made from here, or not yet."""
-    return Finding(Status.SKIP, subject, message)
+    return DoctorFinding(Status.SKIP, subject, message)
 
 
-def report_warning(subject: str, message: str) -> Finding:
+def report_warning(subject: str, message: str) -> DoctorFinding:
     """Return a finding that somebody should look at, although ecos works."""
-    return Finding(Status.WARN, subject, message)
+    return DoctorFinding(Status.WARN, subject, message)
 
 
-def report_wrong(subject: str, message: str) -> Finding:
+def report_wrong(subject: str, message: str) -> DoctorFinding:
     """Return a finding for a problem that keeps ecos from working."""
-    return Finding(Status.WRONG, subject, message)
+    return DoctorFinding(Status.WRONG, subject, message)

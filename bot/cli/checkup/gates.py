@@ -6,10 +6,10 @@ A failing check that is not required stops no merge.
 from collections.abc import Iterator
 from urllib.parse import quote
 
-from bot.cli.checkup.finding import Finding, report_ok, report_warning
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
 from bot.cli.checkup.registration import AskViaBot, extract_error_message, require_answer_body
 from bot.errors import Outage
-from bot.github.objects import Shape, parse_shape
+from bot.github.objects import GitHubShape, parse_shape
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.model import State
@@ -22,25 +22,25 @@ _FREE_PLAN_WARNING = (
 )
 
 
-class _Repository(Shape):
+class _GateRepository(GitHubShape):
     default_branch: str
 
 
-class _RequiredCheck(Shape):
+class _RequiredCheck(GitHubShape):
     context: str
     integration_id: int | None = None
 
 
-class _RuleParameters(Shape):
+class _RuleParameters(GitHubShape):
     required_status_checks: tuple[_RequiredCheck, ...] = ()
 
 
-class _BranchRule(Shape):
+class _BranchRule(GitHubShape):
     type: str
     parameters: _RuleParameters | None = None
 
 
-def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Finding]:
+def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[DoctorFinding]:
     """Yield a finding for each repository with ``checks: gate``, on whether GitHub requires the dependency check there.
 
     ``app`` is the id of ecos's App, or None if it has none.
@@ -60,14 +60,16 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Findi
 
 def _check_gate(
     ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId
-) -> Finding:
+) -> DoctorFinding:
     """Check that a ruleset requires the dependency check on the repository's default branch, with ecos as its
     source.
     """
     subject = f"gate {name}"
     try:
         repository = parse_shape(
-            require_answer_body(ask(f"/repos/{name}", installation)), _Repository, "a repository"
+            require_answer_body(ask(f"/repos/{name}", installation)),
+            _GateRepository,
+            "a repository",
         )
         branch = repository.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"

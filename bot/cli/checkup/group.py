@@ -7,18 +7,24 @@ from typing import Any
 
 import apsw
 
-from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
 from bot.cluster.group.status import GroupStatus, LieEvidence, render_group_summary
 from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies
 from bot.cluster.untrusted.founding import load_member_credentials, validate_initial_ledger
 from bot.config.pbft import PbftFile
 from bot.errors import Misconfigured
-from bot.log.history import Head
+from bot.log.history import CommittedHead
 from bot.log.reader import LedgerReader
 from bot.record.plain import from_plain
 
 
-def check_group(report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_group(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Yield findings on the group's health, its members and any proven lies, from the running bot's ``report``."""
     if "group" not in report:
         return
@@ -38,13 +44,13 @@ def check_group(report: Mapping[str, Any]) -> Iterator[Finding]:
         yield report_wrong("group, lies", render_advice_on_lies(status))
 
 
-def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
+def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[DoctorFinding]:
     """Check whether a PBFT member would start with this ``ledger`` and its member ``file``, which was read
     from ``path``.
     """
     try:
         load_member_credentials(file)
-        head = Head()
+        head = CommittedHead()
         if ledger.exists():
             with LedgerReader(ledger) as history:
                 head = history.get_head()

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.cli.checkup.finding import Finding, report_skipped
+from bot.cli.checkup.finding import DoctorFinding, report_skipped
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link
@@ -10,7 +10,7 @@ from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.repo_settings import get_blocked_label
 from bot.state.views import get_issue_ref
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import IssueId, ItemState, Relation
 
 MAX_NAMES_SHOWN = 50
@@ -20,7 +20,7 @@ _ADVICE = (
 )
 
 
-def check_leftovers(state: State) -> Iterator[Finding]:
+def check_leftovers(state: State) -> Iterator[DoctorFinding]:
     """Report the blocked labels and the relations on GitHub that ecos cannot prove to be its own.
 
     These findings are no warnings: unless ecos has lost data, people made those labels and relations.
@@ -42,7 +42,10 @@ def _has_unproven_label(item: IssueId, state: State) -> bool:
     if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.own:
         return False
     label = get_blocked_label(state, item.repo)
-    return label is not None and hash_label(label) in get_stored_marks(item, state).marks.labels
+    return (
+        label is not None
+        and hash_label_as_skill(label) in get_stored_marks(item, state).marks.labels
+    )
 
 
 def _is_unproven_relation(link: Link, state: State) -> bool:

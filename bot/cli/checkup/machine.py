@@ -9,7 +9,7 @@ import shutil
 from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, report_ok, report_warning, report_wrong
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.loopback import fetch_readiness_checks
 from bot.cli.output.formatting import format_count
 from bot.config.crews import KEY_FILE_VARIABLE
@@ -52,7 +52,7 @@ def check_settings(
     *,
     keyless: bool = False,
     unused: Collection[str] = (),
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Yield a finding for each setting of this terminal.
 
     A running bot has its own settings, so missing ones are only a warning if it is ``running``. ``keyless``
@@ -107,7 +107,7 @@ def _find_setting_error(environment: Mapping[str, str], variables: tuple[str, ..
     return None
 
 
-def check_replica(environment: Mapping[str, str]) -> Iterator[Finding]:
+def check_replica(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Check that the bot runs, and yield the results of its own readiness checks."""
     try:
         checks = fetch_readiness_checks(environment)
@@ -115,7 +115,7 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[Finding]:
         yield report_wrong("replica", f"{error}; so GitHub was not asked")
         return
     for name, check in checks.items():
-        make_finding: Callable[[str, str], Finding] = (
+        make_finding: Callable[[str, str], DoctorFinding] = (
             report_ok if check.get("ok") is True else report_wrong
         )
         yield make_finding(f"replica, {name}", str(check.get("detail", "")))
@@ -123,7 +123,7 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[Finding]:
         yield report_warning("GitHub", "not asked, since the bot is not ready")
 
 
-def check_ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
+def check_ledger(history: LedgerReader, state: State) -> Iterator[DoctorFinding]:
     """Check that the log is intact and that no event is parked."""
     head = history.get_head()
     log_check = history.verify()
@@ -149,7 +149,7 @@ def check_ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
         yield report_ok("parked", "nothing")
 
 
-def check_disk(environment: Mapping[str, str]) -> Finding:
+def check_disk(environment: Mapping[str, str]) -> DoctorFinding:
     """Check the free disk space where the ledger is, or will be.
 
     There must also be room for a backup, which is as large as the ledger.
@@ -173,7 +173,7 @@ def check_disk(environment: Mapping[str, str]) -> Finding:
     )
 
 
-def check_file_permissions(environment: Mapping[str, str]) -> Iterator[Finding]:
+def check_file_permissions(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Warn of ledger and key files that other users may read, and name the command that prevents it."""
     key_paths = [
         environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
@@ -210,5 +210,5 @@ def check_file_permissions(environment: Mapping[str, str]) -> Iterator[Finding]:
         yield report_ok("files", f"no other user may read {' or '.join(checked)}")
 
 
-def _report_readable_files(file_names: str, fix_command: str) -> Finding:
+def _report_readable_files(file_names: str, fix_command: str) -> DoctorFinding:
     return report_warning("files", f"other users may read {file_names}: run `{fix_command}`")

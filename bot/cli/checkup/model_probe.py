@@ -6,9 +6,9 @@ The question contains no text of any repository.
 import asyncio
 from dataclasses import replace
 
-from bot.cli.checkup.finding import Finding, report_ok, report_warning
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
 from bot.crews.answers import parse_matched_pairs
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
@@ -26,7 +26,7 @@ from bot.vocabulary import (
     Visibility,
 )
 
-_CORRECT_MATCH = Pair(FactId("T2"), FactId("W1"))
+_CORRECT_MATCH = PlanWorkPair(FactId("T2"), FactId("W1"))
 _TEST_QUESTION = Brief(
     purpose=DraftPurpose.LINK_THEORY,
     target=IssueId(RepoId(1), 1),
@@ -35,8 +35,8 @@ _TEST_QUESTION = Brief(
     visibility=Visibility.PUBLIC,
     language=Language.ENGLISH,
     theory=(
-        TheoryFact(FactId("T1"), Theory.TASK, "Export invoices as PDF"),
-        TheoryFact(_CORRECT_MATCH.theory, Theory.TASK, "Let customers sign in"),
+        TheoryFact(FactId("T1"), PlanLineKind.TASK, "Export invoices as PDF"),
+        TheoryFact(_CORRECT_MATCH.theory, PlanLineKind.TASK, "Let customers sign in"),
     ),
     work=(
         WorkFact(
@@ -53,7 +53,7 @@ _TEST_QUESTION = Brief(
 )
 
 
-def probe_model(settings: CrewSettings, subject: str, model_name: str) -> Finding:
+def probe_model(settings: CrewSettings, subject: str, model_name: str) -> DoctorFinding:
     """Ask the model the test question, and return a finding on whether it answered correctly.
 
     ``model_name`` is the name by which the finding calls the model.

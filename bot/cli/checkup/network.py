@@ -6,7 +6,7 @@ from contextlib import suppress
 
 import httpx
 
-from bot.cli.checkup.finding import Finding, report_wrong
+from bot.cli.checkup.finding import DoctorFinding, report_wrong
 from bot.config.settings import Settings, read_settings
 from bot.config.user_token import build_user_auth
 from bot.errors import Misconfigured
@@ -16,7 +16,7 @@ from bot.system.network.failures import ConnectionBlocked
 TIMEOUT_SECONDS = 5
 
 
-def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterator[Finding]:
+def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterator[DoctorFinding]:
     """Check the configured proxy and certificate authorities.
 
     With a user's token and no running bot, also try to connect to GitHub.

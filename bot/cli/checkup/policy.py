@@ -4,7 +4,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.registration import RegisteredApp
 from bot.config.policy import (
@@ -30,7 +36,7 @@ def check_policy(
     running: bool,
     grouped: bool = False,
     app: RegisteredApp | None = None,
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Check that the policy is valid and in force, and that ecos knows its owners, repositories and master issues.
 
     ``file`` is the path of the policy file, or empty if there is none. ``app`` is what GitHub said about the
@@ -86,7 +92,7 @@ def check_policy(
         yield report_warning(subject, problem)
 
 
-def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[Finding]:
+def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[DoctorFinding]:
     """Warn of hidden links and of public trust under the policy in ``file``, or else the one in force."""
     file_policy = None
     with suppress(Misconfigured):  # `check_policy` reports an invalid file.
@@ -99,7 +105,7 @@ def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[F
 
 def _check_owners(
     owners: Sequence[str], state: State, app: RegisteredApp | None
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Check that ecos is installed for each owner in the policy.
 
     Without GitHub's list of installations, only the owners that the log does not know get a finding.
@@ -131,7 +137,7 @@ def list_invalid_config_files(state: State) -> Iterator[tuple[str, str]]:
             yield f"{place.path} of {name}", advice
 
 
-def _check_master_issue(ref: IssueRef, state: State) -> Finding:
+def _check_master_issue(ref: IssueRef, state: State) -> DoctorFinding:
     subject = f"master {ref}"
     repository = state.resolve_repository_name(ref.repo)
     if repository is None:

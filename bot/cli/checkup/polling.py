@@ -9,7 +9,13 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
 from bot.cli.checkup.registration import (
     AskViaBot,
     check_clock_skew,
@@ -86,7 +92,7 @@ def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -
     return RunMode()
 
 
-def check_polling_progress(report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_polling_progress(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Report how far the bot has polled and under which account it writes, and warn of failed reads and
     forbidden writes.
     """
@@ -117,7 +123,7 @@ def check_polling_progress(report: Mapping[str, Any]) -> Iterator[Finding]:
         )
 
 
-def check_user_token(ask: AskViaBot, state: State) -> Iterator[Finding]:
+def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
     """Ask GitHub about the user's token, and check its scopes, its rate limit, the clock, and the owners that
     it reaches.
 
@@ -143,7 +149,7 @@ def check_user_token(ask: AskViaBot, state: State) -> Iterator[Finding]:
             yield report_warning(f"owner {account.login}", message)
 
 
-def _check_token_scopes(scopes: str | None) -> Finding:
+def _check_token_scopes(scopes: str | None) -> DoctorFinding:
     if scopes is None:
         return report_skipped(
             "token", f"GitHub does not say what it may do. It needs {FINE_GRAINED_PERMISSIONS}"
@@ -159,7 +165,7 @@ def _check_token_scopes(scopes: str | None) -> Finding:
     return report_wrong("token", f"without the scope `repo`, ecos cannot write: {advice}")
 
 
-def check_token_available(environment: Mapping[str, str]) -> Iterator[Finding]:
+def check_token_available(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Check whether a bot started from this terminal would find a user's token."""
     with suppress(Misconfigured):  # the settings have their own lines
         settings = read_settings(environment, complete=False)

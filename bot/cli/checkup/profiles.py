@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from fnmatch import filter as filter_names
 
-from bot.cli.checkup.finding import Finding, report_warning
+from bot.cli.checkup.finding import DoctorFinding, report_warning
 from bot.errors import Misconfigured
 from bot.runner.agents.profiles import (
     load_accepted_tests,
@@ -14,7 +14,7 @@ from bot.runner.agents.profiles import (
 from bot.state.model import State
 
 
-def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Finding]:
+def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[DoctorFinding]:
     """Warn of each repository name or pattern in the profiles and accepted tests that matches no served repository.
 
     The commands that are configured for it would never run.

@@ -8,7 +8,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
 from bot.errors import Outage
 from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
 from bot.github.app_permissions import (
@@ -19,7 +25,7 @@ from bot.github.app_permissions import (
     InstallationGrant,
     find_missing_permissions,
 )
-from bot.github.objects import Installation, Shape, parse_shape, to_actor
+from bot.github.objects import GitHubInstallation, GitHubShape, parse_shape, to_actor
 from bot.github.reader import App
 from bot.github.registration import (
     APP_PATH,
@@ -81,7 +87,7 @@ def fetch_registered_app(ask: AskViaBot, *, keyless: bool) -> RegisteredApp | No
         with suppress(Outage):
             installations = parse_shape(
                 require_answer_body(ask(INSTALLATIONS_PATH, None)),
-                list[Installation],
+                list[GitHubInstallation],
                 "installations",
             )
             active_accounts = (
@@ -102,7 +108,7 @@ def check_app_registration(
     *,
     keyless: bool = False,
     polls: bool = False,
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Yield all findings about the App on GitHub.
 
     ``owners`` are the case-folded owners whose events are handled; if it is empty, all are. ``keyless`` says
@@ -136,7 +142,7 @@ def check_app_registration(
         yield from _check_installations(ask, owners, app, () if polls else app.events or ())
 
 
-def _check_permissions(granted: Mapping[str, str]) -> Iterator[Finding]:
+def _check_permissions(granted: Mapping[str, str]) -> Iterator[DoctorFinding]:
     insufficient = set(find_missing_permissions(granted))
     for name, level in PERMISSIONS.items():
         granted_level = granted.get(name, "none")
@@ -155,7 +161,7 @@ def _check_permissions(granted: Mapping[str, str]) -> Iterator[Finding]:
             )
 
 
-def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[Finding]:
+def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[DoctorFinding]:
     subscribed_names = set(subscribed)
     for name in EVENTS:
         if name in subscribed_names:
@@ -169,7 +175,7 @@ def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[Finding]:
             yield report_wrong(f"event {name}", "not subscribed: tick it in the App's settings")
 
 
-def _check_webhook_config(answer: GitHubAnswer) -> Iterator[Finding]:
+def _check_webhook_config(answer: GitHubAnswer) -> Iterator[DoctorFinding]:
     try:
         hook = parse_shape(require_answer_body(answer), dict[str, object], "the webhook")
     except Outage as outage:
@@ -206,7 +212,7 @@ def _check_webhook_config(answer: GitHubAnswer) -> Iterator[Finding]:
 
 def _check_installations(
     ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     answer = ask(INSTALLATIONS_PATH, None)
     try:
         grants = parse_shape(require_answer_body(answer), list[InstallationGrant], "installations")
@@ -221,7 +227,7 @@ def _check_installations(
 
 def _check_installation(
     grant: InstallationGrant, ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames
-) -> Iterator[Finding]:
+) -> Iterator[DoctorFinding]:
     """Check that one installation is active, is in the policy, has accepted all that ecos needs, and has
     requests left.
     """
@@ -262,20 +268,20 @@ def _list_unaccepted(grant: InstallationGrant, app: App, subscribed: EventNames)
         )
 
 
-class _RateLimit(Shape):
+class _RateLimit(GitHubShape):
     remaining: int
     limit: int
 
 
-class _RateLimitResources(Shape):
+class _RateLimitResources(GitHubShape):
     core: _RateLimit
 
 
-class _RateLimitResponse(Shape):
+class _RateLimitResponse(GitHubShape):
     resources: _RateLimitResources
 
 
-def check_rate_limit(subject: str, answer: GitHubAnswer) -> Finding:
+def check_rate_limit(subject: str, answer: GitHubAnswer) -> DoctorFinding:
     try:
         core = parse_shape(
             require_answer_body(answer), _RateLimitResponse, "the rate limit"
@@ -288,7 +294,9 @@ def check_rate_limit(subject: str, answer: GitHubAnswer) -> Finding:
     return make_finding(subject, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def check_clock_skew(answer: GitHubAnswer, local_time: Instant, *, signs: bool = True) -> Finding:
+def check_clock_skew(
+    answer: GitHubAnswer, local_time: Instant, *, signs: bool = True
+) -> DoctorFinding:
     """Compare ``local_time`` with the date in GitHub's answer.
 
     A large skew is an error only if ecos ``signs`` its requests with the time, as an App does.

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, report_ok, report_warning, report_wrong
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.service import fetch_bot_report
 from bot.config.folder import find_ledger_to_read
@@ -23,7 +23,7 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 
 
-def check_runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
+def check_runtime(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Yield the problems with the bot's background tasks, its clock, a lost ledger, and log entries dated in
     the future.
 
@@ -48,7 +48,7 @@ def check_runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
             )
 
 
-def check_background_tasks(report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_background_tasks(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Report each background task that fails, except the tasks of messaging, which have findings of their own."""
     messaging_faults = report.get("messaging", {}).get("faults", {})
     for name, fault in report.get("background", {}).get("faults", {}).items():
@@ -56,7 +56,7 @@ def check_background_tasks(report: Mapping[str, Any]) -> Iterator[Finding]:
             yield report_wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
 
 
-def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Report if the machine's clock differs from the time that the running bot goes by."""
     clock_report = full_report.get("clock")
     if not clock_report or not clock_report["ahead"]:
@@ -72,7 +72,7 @@ def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[Finding]:
         )
 
 
-def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Finding]:
+def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[DoctorFinding]:
     """Warn if the log ends with entries that are dated after ``now``."""
     last_recorded_at = history.get_head().recorded_at
     if last_recorded_at is None or not is_beyond_clock_skew(last_recorded_at, now):
@@ -87,7 +87,7 @@ def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Findi
     )
 
 
-def check_messaging(full_report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_messaging(full_report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Check the publishing of events and the job queues, from the report of the running bot."""
     messaging_report = full_report.get("messaging")
     if messaging_report is None:
@@ -107,7 +107,7 @@ def check_messaging(full_report: Mapping[str, Any]) -> Iterator[Finding]:
             )
 
 
-def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[Finding]:
+def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Report what would keep the bot from starting: an unusable token file, or a Redis that it cannot use.
 
     A malformed Redis address is not reported here, since the check of the settings does that.

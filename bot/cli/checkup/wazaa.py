@@ -11,7 +11,7 @@ import click
 
 from bot.cli.checkup.architecture import SetupDescription, describe_setup
 from bot.cli.checkup.design import plans, replicas, work
-from bot.cli.checkup.design.model import SOURCE_BY_RULE, DesignFinding, FindingLevel, Setup
+from bot.cli.checkup.design.model import SOURCE_BY_RULE, DesignFinding, FindingLevel, InspectedSetup
 from bot.cli.output.formatting import format_count, show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.state.feature_tables.agents import list_all_agents
@@ -46,7 +46,7 @@ THEORY_BY_CHECK = {
 }
 
 
-def count_checked_objects(setup: Setup) -> dict[str, int]:
+def count_checked_objects(setup: InspectedSetup) -> dict[str, int]:
     """Count the replicas, master issues, links, agents, tokens and open sessions that the checks looked at."""
     state = setup.state
     counts = {
@@ -60,7 +60,7 @@ def count_checked_objects(setup: Setup) -> dict[str, int]:
     return {"replicas": replicas or 1} | {noun: count for noun, count in counts.items() if count}
 
 
-def run_design_checks(setup: Setup) -> Iterator[DesignFinding]:
+def run_design_checks(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Run all design checks on ``setup``, and yield their findings.
 
     A check passes only if it found nothing and left nothing unchecked.

@@ -26,7 +26,7 @@ from bot.record.action import (
     make_action_id,
 )
 from bot.record.inbound import Inbound, InstallationChanged
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Decided, Payload, Received
 from bot.record.text import SALT_BYTES, Text
 from bot.state.fold import evolve
@@ -78,7 +78,7 @@ class DryRun:
     """Sends one call to GitHub, or to its offline stand-in."""
     now: Instant
     host: str
-    app: AppSeen | None
+    app: AppIdentitySeen | None
     """The App's own account, if it is known."""
     new: dict[TextId, str] = field(default_factory=dict)
     """The texts that this dry run has come across, which it keeps only in memory."""

@@ -28,12 +28,12 @@ from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.scan_view import build_scan_view
 from bot.orchestrator.sync.log_upgrade import add_missing_plan_entries
 from bot.record import codec
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Decided
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.text.mentions import parse_reference
+from bot.text.mentions import parse_single_item_reference
 from bot.vocabulary import Index, Instant, IssueId, UserId
 
 
@@ -60,7 +60,7 @@ class LedgerView:
         Raises UserMistake if it names no item of a repository that ecos knows.
         """
         grammar = name_lookup.get_thread_grammar(self.state, get_app_or_default(self.state), None)
-        mention = parse_reference(strip_punctuation(reference), 0, grammar)
+        mention = parse_single_item_reference(strip_punctuation(reference), 0, grammar)
         if mention is None:
             raise UserMistake(
                 f"{reference!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"
@@ -113,7 +113,7 @@ def find_pbft_member_name(environment: Mapping[str, str]) -> str | None:
 
 def is_scanned(environment: Mapping[str, str]) -> bool:
     """Return whether a scan filled the data folder, and no server has continued with it since."""
-    return (app := _read_last_app_account(environment)) is not None and app.is_scanning
+    return (app := _read_last_app_account(environment)) is not None and app.is_accountless_scan
 
 
 def is_served_as_user(environment: Mapping[str, str]) -> bool:
@@ -121,7 +121,7 @@ def is_served_as_user(environment: Mapping[str, str]) -> bool:
     return (app := _read_last_app_account(environment)) is not None and app.as_user
 
 
-def _read_last_app_account(environment: Mapping[str, str]) -> AppSeen | None:
+def _read_last_app_account(environment: Mapping[str, str]) -> AppIdentitySeen | None:
     """Return the account under which ecos made the newest decision in the ledger, or None if there is no decision."""
     if not _has_ledger_file(find_ledger_to_read(get_data_dir(environment))):
         return None
@@ -189,6 +189,6 @@ def _has_ledger_file(ledger: Path) -> bool:
         ) from None
 
 
-def get_app_or_default(state: State) -> AppSeen:
+def get_app_or_default(state: State) -> AppIdentitySeen:
     """Return the App's own account on GitHub if the log has it, and otherwise a default account."""
-    return state.app or AppSeen("ecos", UserId(0), "github.com")
+    return state.app or AppIdentitySeen("ecos", UserId(0), "github.com")

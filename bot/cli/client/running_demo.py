@@ -77,7 +77,7 @@ class Demo(NamedTuple):
     """The story file that the demo plays."""
 
 
-class _Announcement(NamedTuple):
+class _DemoAnnouncement(NamedTuple):
     """A running demo, the file that announces it, and whether its story is loaded."""
 
     demo: Demo
@@ -152,7 +152,7 @@ def is_demo(environment: Mapping[str, str]) -> bool:
     )
 
 
-def _list_usable_demos(environment: Mapping[str, str]) -> list[_Announcement]:
+def _list_usable_demos(environment: Mapping[str, str]) -> list[_DemoAnnouncement]:
     """Return the running demos, the oldest first, unless the user has named a bot or has a server in the
     current folder.
     """
@@ -238,7 +238,7 @@ def _remove_announcement(path: Path) -> None:
         remove_file(path)
 
 
-def _list_running_demos(environment: Mapping[str, str]) -> list[_Announcement]:
+def _list_running_demos(environment: Mapping[str, str]) -> list[_DemoAnnouncement]:
     """Return the announcements of the user's running demos, the oldest first."""
     try:
         return [
@@ -251,7 +251,7 @@ def _list_running_demos(environment: Mapping[str, str]) -> list[_Announcement]:
         return []
 
 
-def _read_announcement(path: Path) -> _Announcement | None:
+def _read_announcement(path: Path) -> _DemoAnnouncement | None:
     """Read an announcement file, or return None if its demo does not run on this machine.
 
     With a home folder on a network, the demo may run on another machine. Its data folder is then not here.
@@ -260,7 +260,7 @@ def _read_announcement(path: Path) -> _Announcement | None:
         if path.is_file() and _is_writable_only_by_user(path) and _is_locked_by_demo(path):
             demo = Demo(**json.loads(text := path.read_bytes()))
             if has_trusted_owner(Path(demo.folder)):
-                return _Announcement(demo, path, text.endswith(_READY_MARKER))
+                return _DemoAnnouncement(demo, path, text.endswith(_READY_MARKER))
     return None
 
 

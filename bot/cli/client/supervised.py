@@ -9,14 +9,14 @@ import time
 from collections.abc import Sequence
 from threading import Thread
 
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.errors import Misconfigured
 
 STOP_TIMEOUT_SECONDS = 15.0
 """The time that a member gets to stop before it is ended by force."""
 
 
-def attach_to_supervisor(descriptors: Sequence[int]) -> Shared:
+def attach_to_supervisor(descriptors: Sequence[int]) -> SharedSocket:
     """Take over the sockets and the token that ``ecos orchestrate`` passes to this process.
 
     From now on this process stops when its parent ends, however that happens.
@@ -27,7 +27,7 @@ def attach_to_supervisor(descriptors: Sequence[int]) -> Shared:
         raise Misconfigured("--shared is for `ecos orchestrate`: leave it out") from None
     for inherited_socket in sockets:
         inherited_socket.set_inheritable(False)
-    shared = Shared(sockets[0], os.read(0, 256).decode(), *sockets[1:2])
+    shared = SharedSocket(sockets[0], os.read(0, 256).decode(), *sockets[1:2])
     end_with_parent()
     return shared
 

@@ -6,7 +6,7 @@ from urllib.parse import quote, urlsplit
 import httpx
 
 from bot.errors import Outage, UserMistake
-from bot.github.objects import Account, ObjectWithId, parse_shape, to_actor
+from bot.github.objects import GitHubAccount, ObjectWithId, parse_shape, to_actor
 from bot.system.network.clients import create_client
 
 TIMEOUT_SECONDS = 30.0
@@ -41,7 +41,7 @@ class _ConversionResponse(ObjectWithId):
     """The body of GitHub's response when a manifest's code is exchanged for the App."""
 
     name: str
-    owner: Account
+    owner: GitHubAccount
     html_url: str
     pem: str
     webhook_secret: str | None = None

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import httpx
 
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.backoff import compute_backoff
 from bot.cli.client import local_bot
 from bot.cli.client.supervised import STOP_TIMEOUT_SECONDS
@@ -140,7 +140,7 @@ class MemberProcess(SupervisedProcess):
         self,
         name: str,
         environment: Mapping[str, str],
-        shared: Shared | None,
+        shared: SharedSocket | None,
         print_line: Callable[[str], None],
         command: str = "serve",
     ) -> None:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from bot.api.server import get_socket_url, open_listening_socket
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.cli.admin import group
 from bot.cli.admin.group_init import (
     add_etcd_options,
@@ -193,7 +193,7 @@ def _run_group(
             origin = f"new, with the {entries} entries of the ledger" if entries else "new"
         _show_group(local, options, origin)
         print_safe_text(f"Webhooks  {get_socket_url(listening)}/webhooks")
-        shared = Shared(listening, renew_operator_token(data), dashboard_socket)
+        shared = SharedSocket(listening, renew_operator_token(data), dashboard_socket)
         if dashboard_settings and dashboard_socket:
             dashboard_url = dashboard_settings.url or get_socket_url(dashboard_socket)
             dashboard_key = derive_dashboard_key(dashboard_settings, shared.token)

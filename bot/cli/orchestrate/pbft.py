@@ -3,7 +3,7 @@
 import time
 from collections.abc import Mapping, Sequence
 
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.cli.orchestrate.child import MemberProcess
 from bot.cli.orchestrate.supervisor import (
     LEADERLESS_GRACE_S,
@@ -35,7 +35,7 @@ class PbftSupervisor(GroupSupervisor):
     """The supervisor of a PBFT group, whose members are fixed: one executor and the given replicas."""
 
     def __init__(
-        self, environment: Mapping[str, str], shared: Shared, replicas: Sequence[str]
+        self, environment: Mapping[str, str], shared: SharedSocket, replicas: Sequence[str]
     ) -> None:
         super().__init__(environment, shared, (), etcd=False)
         self._replicas = replicas

@@ -9,7 +9,7 @@ from contextlib import suppress
 import httpx
 
 from bot.api.server import get_socket_url
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.cli.admin import group
 from bot.cli.client import local_bot
 from bot.cli.orchestrate.child import MemberProcess, RunnerProcess
@@ -44,7 +44,7 @@ class GroupSupervisor:
     def __init__(
         self,
         environment: Mapping[str, str],
-        shared: Shared,
+        shared: SharedSocket,
         target_members: Sequence[str],
         *,
         etcd: bool,

@@ -10,12 +10,12 @@ import sys
 import structlog
 from structlog.typing import EventDict, Processor, WrappedLogger
 
-from bot.cli.output.redaction import Redaction
+from bot.cli.output.redaction import SecretRedactor
 
 _DELIVERY_GUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", re.IGNORECASE)
 
 
-def configure_logs(redaction: Redaction) -> None:
+def configure_logs(redaction: SecretRedactor) -> None:
     """Send all logs to standard error. Call it once per process."""
     steps: list[Processor] = [
         structlog.stdlib.add_log_level,

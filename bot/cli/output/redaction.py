@@ -31,7 +31,7 @@ _MIN_SECRET_LENGTH = 4
 """Shorter secrets are not removed, since that would hide half the log."""
 
 
-class Redaction:
+class SecretRedactor:
     """Removes everything that looks like a key, a token or a signature, and the given secrets."""
 
     def __init__(self, secrets: Iterable[str]) -> None:

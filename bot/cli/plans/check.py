@@ -19,23 +19,23 @@ from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import BearerToken, parse_configured_token
 from bot.github.client import HttpGitHub
 from bot.github.limits import is_rate_limited
-from bot.github.own.attribution import Attribution
+from bot.github.own.attribution import AuthorRewriter
 from bot.github.own.port import attribute_outcome
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.writes.check_run import CheckRun, Conclusion
-from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import Urgency
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import WritePriority
 from bot.orchestrator.act.write_table import index_write_kinds
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import ActionId, Refresh
+from bot.record.action import ActionId, RefreshItemAspect
 from bot.record.inbound import RepositorySnapshot
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.policy import Policy
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.text.escape import escape_for_github
-from bot.text.mentions import parse_reference
-from bot.text.relations import build_grammar
+from bot.text.mentions import parse_single_item_reference
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import (
     CheckLevel,
     IssueId,
@@ -116,8 +116,8 @@ def _find_token(settings: Settings, environment: Environment) -> BearerToken:
 
 
 def _parse_pull_reference(text: str, settings: Settings) -> IssueRef:
-    mention = parse_reference(
-        strip_punctuation(text), 0, build_grammar(hosts=(settings.github_host,))
+    mention = parse_single_item_reference(
+        strip_punctuation(text), 0, build_grammar_settings(hosts=(settings.github_host,))
     )
     if mention is None or mention.owner is None or mention.repo is None:
         raise click.UsageError(f"{text!r} names no pull request: write 'OWNER/REPO#12' or its URL")
@@ -126,7 +126,7 @@ def _parse_pull_reference(text: str, settings: Settings) -> IssueRef:
 
 def _with_attribution(ask: SendCall) -> SendCall:
     """Wrap ``ask`` so that texts which ecos wrote with a user's token do not count as that user's words."""
-    return lambda call: attribute_outcome(call, ask(call), Attribution())
+    return lambda call: attribute_outcome(call, ask(call), AuthorRewriter())
 
 
 def _with_cache_and_retries(ask: SendCall) -> SendCall:
@@ -167,7 +167,7 @@ def _compute_check_runs(
     policy = settings.policy or Policy()
     policy = replace(policy, adopted=(*policy.adopted, ref.repo.owner))
     state = State(policy=policy, policy_hash=compute_policy_hash(policy))
-    app = AppSeen("ecos", UserId(0), settings.github_host)
+    app = AppIdentitySeen("ecos", UserId(0), settings.github_host)
     dry_run = DryRun(
         state=state,
         words=lambda _: None,
@@ -206,9 +206,9 @@ def _build_check_runs(
     installation = state.repositories[repository.id].installation
     assert installation is not None, "it counts as installed"
     for row in index_write_kinds().values():
-        if row.urgency is Urgency.GATE and row.aspect is not None:
-            refresh = Refresh(item, row.aspect)
-            task = Task(
+        if row.urgency is WritePriority.GATE and row.aspect is not None:
+            refresh = RefreshItemAspect(item, row.aspect)
+            task = WriteTask(
                 id=ActionId("check"),
                 action=refresh,
                 repo=repository.name,

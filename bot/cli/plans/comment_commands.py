@@ -21,7 +21,7 @@ from bot.cli.plans.review import show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.commands.parser import parse_terminal_command
 from bot.errors import UserMistake
@@ -39,7 +39,7 @@ from bot.orchestrator.rules.command_table import execute_command
 from bot.orchestrator.say import replies
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
-from bot.record.observed import Observed
+from bot.record.observed import DecisionObservations
 from bot.system.clock import wall_clock
 from bot.system.terminal import get_program_name, shell_join
 from bot.vocabulary import Permission, UserId
@@ -205,10 +205,10 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
             words, name_lookup.get_thread_grammar(ledger.state, app, None)
         )
         message: Message | None
-        if isinstance(parsed, Mistake):
+        if isinstance(parsed, CommandMistake):
             message = build_mistake_message(parsed, TERMINAL_LINE_ID)
         else:
-            observed = Observed(wall_clock(), app)
+            observed = DecisionObservations(wall_clock(), app)
             situation = Situation("terminal", observed, ledger.state)
             provenance = Provenance(UserId(0), "operator", Permission.ADMIN)
             speaker = Speaker(provenance, observed.at, TERMINAL_LINE_ID)

@@ -43,8 +43,8 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.cause_history import did_decision_take_effect, read_cause_events
 from bot.record import action
-from bot.record.draft import CrewFault, PapersChecked, SyncOutcome
-from bot.record.fact import OperatorAnswered
+from bot.record.draft import BibliographyCheckOutcome, BibliographyPapersChecked, CrewFault
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
 from bot.state.repo_settings import list_masters_in_order
@@ -134,7 +134,7 @@ def request_draft(
     if (proposal := find_section(reply["message"], "draft")) is not None:
         reply |= {
             "text": proposal.content,
-            "message": _describe_outcome(SyncOutcome.PROPOSED, draft),
+            "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft),
         }
         if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
@@ -178,7 +178,7 @@ def _find_started_draft(environment: Mapping[str, str], reply: CommandReply) -> 
     """Return the name of the draft that the command behind ``reply`` began, or None if it began none."""
     decision = _find_decision(environment, reply["cause"]) if "cause" in reply else None
     facts = decision[1].facts if decision else ()
-    answers = (fact.messages for fact in facts if isinstance(fact, OperatorAnswered))
+    answers = (fact.messages for fact in facts if isinstance(fact, TerminalCommandAnswered))
     confirmations = (
         message for message in next(answers, ()) if isinstance(message, DraftingConfirmed)
     )
@@ -228,7 +228,7 @@ def _wait_for_draft_report(
     )
 
 
-def _describe_outcome(outcome: SyncOutcome, draft: str) -> str:
+def _describe_outcome(outcome: BibliographyCheckOutcome, draft: str) -> str:
     return TEXTS[Language.ENGLISH].outcome(outcome=outcome.value, draft=draft)
 
 
@@ -287,7 +287,7 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
         return {**reply, "ok": False}
     print_safe_text(f"Checking {issue}; each reference may take a few seconds.")
     report, _ = _wait_for_draft_report(environment, draft) or (None, None)
-    if not isinstance(report, PapersChecked):
+    if not isinstance(report, BibliographyPapersChecked):
         raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
     with open_ledger_reader(environment) as history:
         text = (report.body and history.get_text(report.body)) or ""

@@ -23,9 +23,9 @@ from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
     ListMerge,
     MergeList,
+    MergeListRow,
     RequestMerge,
-    Row,
-    Shown,
+    ShownPull,
 )
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.merging.policy_key import turn_on_merging
@@ -74,7 +74,7 @@ def merge_command(
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
-    shown = tuple(Shown(row.item, row.head, row.base) for row in merge_list.pulls)
+    shown = tuple(ShownPull(row.item, row.head, row.base) for row in merge_list.pulls)
     call_as_operator(environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks))
     print_safe_text(
         f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
@@ -158,7 +158,7 @@ def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
     return _show_outcome(merge_list, final_state.request, message)
 
 
-def _show_outcome(merge_list: MergeList, requested: tuple[Row, ...], message: str) -> int:
+def _show_outcome(merge_list: MergeList, requested: tuple[MergeListRow, ...], message: str) -> int:
     """Print the result of the command, and return exit code 0 if all ``requested`` pull requests are merged, else 1."""
     is_complete = all(row.stage == MergeStage.MERGED for row in requested)
     result = {

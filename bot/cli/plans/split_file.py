@@ -13,7 +13,7 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
-from bot.features.plan_files.arguments import FileConfirmed, FileNamed, Preview
+from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.operations import PREVIEW, WRITE
 from bot.system.terminal import get_program_name, shell_join
 
@@ -64,7 +64,7 @@ def split_file(
     return {**reply, "item": item}
 
 
-def _describe_preview(file: FileNamed, preview: Preview) -> Iterator[str]:
+def _describe_preview(file: FileNamed, preview: MasterIssuePreview) -> Iterator[str]:
     """Yield sentences that say what ecos will write for ``file``, and who will then be able to read its text."""
     if preview.issue:
         yield f"The file has changed. ecos will update {preview.issue}, and propose what is new."

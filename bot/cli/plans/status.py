@@ -41,7 +41,7 @@ from bot.state.reachability import find_unreachable_repos
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import (
     ItemStatus,
-    Overview,
+    StateOverview,
     build_item_status,
     build_overview,
     get_issue_ref,
@@ -126,7 +126,7 @@ def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -
 
 
 def _render_overview(
-    totals: Overview, ledger: LedgerView, report: Mapping[str, Any] | None
+    totals: StateOverview, ledger: LedgerView, report: Mapping[str, Any] | None
 ) -> Iterator[OverviewLine]:
     """Yield the lines of the overview, each with whether a terminal shows it without ``--all``.
 
@@ -214,7 +214,7 @@ def _describe_next_round(ledger: LedgerView, item: IssueId | None = None) -> Ite
             )
 
 
-def _render_scan_overview(totals: Overview, ledger: LedgerView) -> Iterator[OverviewLine]:
+def _render_scan_overview(totals: StateOverview, ledger: LedgerView) -> Iterator[OverviewLine]:
     """Yield the overview's lines for a data folder that ``ecos scan`` filled."""
     repositories = (
         f"{_format_plural(totals.installed, 'repository')}, "

@@ -27,21 +27,21 @@ from bot.record.inbound import (
     InstallationChange,
     InstallationChanged,
     ItemChange,
+    ItemPollDue,
     ItemSnapshot,
     ItemWritten,
-    LookDue,
     RelationChanged,
     RepositorySnapshot,
     Source,
 )
 from bot.record.link import Link
-from bot.record.payload import FilesRead
+from bot.record.payload import ConfigFilesRead
 from bot.record.policy import (
     CONFIG_FILE_PATHS,
     OWNER_CONFIG_REPOSITORY,
     ConfigFile,
+    ConfigFileLocation,
     FileKind,
-    FilePlace,
     Levels,
 )
 from bot.record.text import SALT_BYTES, Place
@@ -116,18 +116,18 @@ class ThreadReader:
         own_file = self._read_config_file(repository, FileKind.REPOSITORY)
         if level is not None:
             own_file = replace(own_file, settings=replace(own_file.settings, checks=Levels(level)))
-        files = [(FilePlace(repository.id, FileKind.REPOSITORY), own_file)]
+        files = [(ConfigFileLocation(repository.id, FileKind.REPOSITORY), own_file)]
         owner_repository = self.read_repository(
             RepoName(repository.name.owner, OWNER_CONFIG_REPOSITORY)
         )
         if owner_repository is not None:
             files.append(
                 (
-                    FilePlace(owner_repository.id, FileKind.OWNER),
+                    ConfigFileLocation(owner_repository.id, FileKind.OWNER),
                     self._read_config_file(owner_repository, FileKind.OWNER),
                 )
             )
-        self.rehearsal.apply_payloads("files", FilesRead(tuple(files)))
+        self.rehearsal.apply_payloads("files", ConfigFilesRead(tuple(files)))
         return [place.path for place, file in files if file.wrong]
 
     def _read_config_file(self, repository: RepositorySnapshot, kind: FileKind) -> ConfigFile:
@@ -167,7 +167,7 @@ class ThreadReader:
 
     def read_dependencies(self, item: IssueId) -> None:
         """Read the items that decide whether ``item`` must wait: blockers, parents and originals, at any depth."""
-        self.rehearsal.decide("branches", LookDue(item), ())
+        self.rehearsal.decide("branches", ItemPollDue(item), ())
         self._read_referencing_items(item)
         visited = {item}
         queue = [*self._list_targets_to_follow(item)]

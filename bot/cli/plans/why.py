@@ -23,8 +23,8 @@ from bot.orchestrator.why.cause_history import (
 )
 from bot.orchestrator.why.cause_narrator import CauseNarrator
 from bot.orchestrator.why.log_describer import LogDescriber
-from bot.record.action import Refresh
-from bot.record.message import StatusShown, WhyShown
+from bot.record.action import RefreshItemAspect
+from bot.record.message import LinkOriginsShown, StatusShown
 from bot.record.payload import (
     Decided,
     Received,
@@ -81,7 +81,7 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView) -> None:
         show_result({"item": get_issue_ref(ledger.state, item), "causes": keys, "links": links})
         return
     show_markdown(
-        replies.render_reply((StatusShown(item), WhyShown(item)), ledger.build_audience())
+        replies.render_reply((StatusShown(item), LinkOriginsShown(item)), ledger.build_audience())
     )
     sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
@@ -136,7 +136,7 @@ def _describe_effects_on_item(
     return fact_lines or [
         f"to do: {sentences.describe_action(action)}"
         for action in decided.actions
-        if contains_item(action, item) and not isinstance(action, Refresh)
+        if contains_item(action, item) and not isinstance(action, RefreshItemAspect)
     ]
 
 

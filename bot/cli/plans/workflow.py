@@ -18,7 +18,7 @@ from bot.errors import Misconfigured
 from bot.record.inbound import ItemWritten, MergeGroupChanged
 from bot.record.text import SALT_BYTES
 from bot.vocabulary import DeliveryId, IssueRef
-from bot.webhooks.translate import Malformed, Texts, Translated, translate
+from bot.webhooks.translate import Malformed, Texts, TranslatedDelivery, translate
 
 _MESSAGE_ESCAPES = {"%": "%25", "\r": "%0D", "\n": "%0A"}
 _PROPERTY_ESCAPES = _MESSAGE_ESCAPES | {":": "%3A", ",": "%2C"}
@@ -59,7 +59,7 @@ def read_pull_from_event(environment: Mapping[str, str]) -> IssueRef:
         meaning = translate(event, DeliveryId("event"), body, Texts(lambda: os.urandom(SALT_BYTES)))
     except Malformed as malformed:
         raise Misconfigured(f"GITHUB_EVENT_PATH: {path}: {malformed}") from None
-    inbound = meaning.inbound if isinstance(meaning, Translated) else None
+    inbound = meaning.inbound if isinstance(meaning, TranslatedDelivery) else None
     match inbound:
         case ItemWritten(source, item) if source.repository is not None:
             return IssueRef(source.repository.name, item.id.number)

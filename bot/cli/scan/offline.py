@@ -6,7 +6,7 @@ from bot.api.caller import build_caller
 from bot.cli.client.ledger import LedgerView
 from bot.cli.scan.report import is_trusted_author
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, list_ready_issues
+from bot.features.claims.tools.backlog import RankedBacklog, list_ready_issues
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import MemoryHistory
 from bot.log.solo import SoloLog
@@ -44,7 +44,7 @@ def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyL
         )
         access = _RecordedAccess(lambda: ledger.state, ports.github, wall_clock)
         return await list_ready_issues(
-            Backlog(), await build_caller(OPERATOR_GRANT, access, ports), request
+            RankedBacklog(), await build_caller(OPERATOR_GRANT, access, ports), request
         )
 
     return asyncio.run(list_ready())

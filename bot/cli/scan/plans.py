@@ -40,7 +40,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.mentions import Mention, count_possible_mentions
+from bot.text.mentions import ItemMention, count_possible_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 from bot.work.plan import find_remaining_items
 from bot.work.status import build_work_for_readers
@@ -84,7 +84,7 @@ class PlanReader:
         visited = set[IssueId]()
         pending = {*plans}
         while pending:
-            await scanner.run_all(
+            await scanner.run_import_jobs(
                 *(partial(self._read_thread, issue, issue in plans) for issue in sorted(pending))
             )
             visited |= pending
@@ -142,7 +142,7 @@ class PlanReader:
                 repository, _list_human_comment_bodies(comments), with_mentions=False, as_plan=False
             ),
         ]
-        await self._scanner.run_all(
+        await self._scanner.run_import_jobs(
             *(partial(self._fetch_item_if_served, other) for other in referenced)
         )
         neighbours = await _fetch_neighbours(work, fetched)
@@ -166,7 +166,9 @@ class PlanReader:
             IssueRef(other.repository, other.number) for other in neighbours
         )
         unexplained = others - _find_related_items(item, work.state)
-        await work.way.run_all(*(partial(self._read_comments, other) for other in unexplained))
+        await work.way.run_import_jobs(
+            *(partial(self._read_comments, other) for other in unexplained)
+        )
 
     async def _read_comments(self, item: IssueId) -> None:
         entries = self._entries_by_repo[item.repo]
@@ -202,7 +204,7 @@ class PlanReader:
         grammar = name_lookup.get_thread_grammar(
             scanner.state, scanner.dependencies.app, repository
         )
-        mentions: list[Mention] = []
+        mentions: list[ItemMention] = []
         for text in texts:
             with suppress(
                 Exception

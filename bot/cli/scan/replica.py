@@ -26,8 +26,8 @@ from bot.log.salts import generate_salt
 from bot.log.solo import SoloLog
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import (
     build_snapshot,
@@ -38,7 +38,7 @@ from bot.orchestrator.runtime.recovery import (
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
-from bot.record.observed import SCANNER_USER_ID, AppSeen
+from bot.record.observed import SCANNER_USER_ID, AppIdentitySeen
 from bot.record.payload import Payload, Received, Unparked
 from bot.replica import DEDUPLICATED_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
@@ -48,7 +48,7 @@ from bot.system.garbage_collector import pause_garbage_collector
 from bot.system.private_files import write_private_file
 from bot.vocabulary import Duration, InstallationId
 
-SCAN_LIMITS = Limits(outage=Duration(2_000))
+SCAN_LIMITS = ReplicaLimits(outage=Duration(2_000))
 """The limits of a scan. An event for which GitHub's answer cannot be read is parked soon, since a user is waiting."""
 UNLIMITED_ALLOWANCE = Allowance(
     points_per_minute=10**9, response_time=Duration(10**9), background_response_time=Duration(10**9)
@@ -62,7 +62,7 @@ last one.
 class _ScanLeader:
     """The stand-in for ``Leader`` in a scan: it only makes decisions, and erases the texts of what was deleted."""
 
-    def __init__(self, context: Context, dependencies: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, dependencies: GatherDependencies) -> None:
         self._context = context
         self._dependencies = dependencies
         self.opened: Callable[[], None] = lambda: None
@@ -91,7 +91,7 @@ class _FailFastGitHub:
     The next scan decides what is left.
     """
 
-    def __init__(self, github: ReadOnlyGitHub, context: Callable[[], Context]) -> None:
+    def __init__(self, github: ReadOnlyGitHub, context: Callable[[], WorkerContext]) -> None:
         self._github = github
         self._get_context = context
 
@@ -116,7 +116,7 @@ def check_scan_folder(folder: Path) -> None:
 @asynccontextmanager
 async def run_scan_replica(
     folder: Path, github: ReadOnlyGitHub, host: str
-) -> AsyncIterator[tuple[Context, GatherDependencies, "asyncio.Task[None]"]]:
+) -> AsyncIterator[tuple[WorkerContext, GatherDependencies, "asyncio.Task[None]"]]:
     """Run a single replica as the leader on the ledger in ``folder``, for the duration of the block.
 
     Yield its context, its dependencies for gathering, and a task that ends if the replica does. Raises
@@ -129,7 +129,7 @@ async def run_scan_replica(
         with pause_garbage_collector():
             state = recover_state(ledger)
         if ledger.get_meta("group") is not None or (
-            state.app is not None and not state.app.is_scanning
+            state.app is not None and not state.app.is_accountless_scan
         ):
             raise _build_app_folder_error(folder)
         if state.app is not None and state.app.host != host:
@@ -143,10 +143,13 @@ async def run_scan_replica(
         ports = Ports(
             clock, ledger, log, _FailFastGitHub(github, lambda: context), warn=lambda _: None
         )
-        context: Context = Context(ports, Pacer(UNLIMITED_ALLOWANCE), "", SCAN_LIMITS)
+        context: WorkerContext = WorkerContext(ports, Pacer(UNLIMITED_ALLOWANCE), "", SCAN_LIMITS)
         context.resume(state, load_waiting_inbounds(ledger, state))
         dependencies = GatherDependencies(
-            lambda: context.state, generate_salt, host, AppSeen("ecos", SCANNER_USER_ID, host)
+            lambda: context.state,
+            generate_salt,
+            host,
+            AppIdentitySeen("ecos", SCANNER_USER_ID, host),
         )
         leader = _ScanLeader(context, dependencies)
         shell = Shell(context, leader, logs=False)

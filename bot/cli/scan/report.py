@@ -13,7 +13,7 @@ from bot.features.awareness.needs import (
 )
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import list_signals
-from bot.features.awareness.signal import Signal
+from bot.features.awareness.signal import AwarenessSignal
 from bot.features.claims.texts import render_rank_reasons
 from bot.features.plan_finder.report import (
     describe_plan_file,
@@ -31,7 +31,7 @@ from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref, list_parked_causes
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
-from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
+from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import Status
 from bot.work.texts import serialize_status
@@ -104,7 +104,7 @@ class PlanReport:
             for master in find_master_issues(state)
             if master.repo in self._repos and master in state.items
         )
-        activities = {plan: assess_activity(plan, self._audience.work) for plan in plans}
+        activities = {plan: assess_plan_activity(plan, self._audience.work) for plan in plans}
         return [
             self._describe_plan(plan, activities[plan])
             for plan in sort_plans_by_activity(activities)
@@ -134,7 +134,7 @@ class PlanReport:
             ],
             "dropped": self._describe_ended_pieces(summary.list_ended_pieces(Status.DROPPED)),
         }
-        activity = assess_activity(item, self._audience.work)
+        activity = assess_plan_activity(item, self._audience.work)
         return self._describe_plan(item, activity) | {"work": work, "indirect": summary.indirect}
 
     def _list_plan_files(self) -> list[Data]:
@@ -161,7 +161,7 @@ class PlanReport:
         ]
 
     def _find_needs(
-        self, all_signals: Sequence[Signal], bot_view: Audience | None
+        self, all_signals: Sequence[AwarenessSignal], bot_view: Audience | None
     ) -> dict[Entry, Audience]:
         """Return what needs a person, each entry with the view in which it was found: the scan's or the bot's.
 

@@ -10,7 +10,7 @@ from bot.cli.scan.github import ReadOnlyGitHub, extract_error_message
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import UserMistake
 from bot.github import reader
-from bot.github.objects import Owner, Repository, parse_shape, to_instant
+from bot.github.objects import GitHubOwner, GitHubRepository, parse_shape, to_instant
 from bot.github.port import Call, GitHubAnswer
 from bot.github.user_token import is_read_only
 from bot.record.policy import RepositoryCandidate
@@ -23,12 +23,12 @@ _PLACEHOLDER_INSTALLATION = InstallationId(0)
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
-class _Owner(Owner):
+class _OwnerWithType(GitHubOwner):
     type: object = None
 
 
-class _Repository(Repository):
-    owner: _Owner
+class _ScanCandidateRepository(GitHubRepository):
+    owner: _OwnerWithType
     html_url: str | None = None
     pushed_at: datetime | None = None
     open_issues_count: object = None
@@ -174,7 +174,7 @@ class RepositoryFinder:
 
 
 def _parse_repository(body: object) -> Found:
-    repository = parse_shape(body, _Repository, "a repository")
+    repository = parse_shape(body, _ScanCandidateRepository, "a repository")
     has_no_issues = repository.has_issues is False and not repository.open_issues_count
     return Found(
         snapshot=repository.to_snapshot(),

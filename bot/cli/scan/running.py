@@ -25,7 +25,7 @@ from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.github.app_auth import ANONYMOUS, BearerToken
 from bot.github.client import HttpGitHub
-from bot.github.own.attribution import Attribution
+from bot.github.own.attribution import AuthorRewriter
 from bot.github.own.port import AttributingGitHub
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
@@ -108,7 +108,7 @@ class ScanClient:
         """
         api = self.settings.github_api_url
         async with HttpGitHub(api, self.token, timeout=REQUEST_TIMEOUT_SECONDS) as client:
-            github = AttributingGitHub(client, Attribution()) if attributed else client
+            github = AttributingGitHub(client, AuthorRewriter()) if attributed else client
             yield ReadOnlyGitHub(github, api, self.source)
 
     async def _scan_with_progress_bar(

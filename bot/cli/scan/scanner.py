@@ -18,7 +18,7 @@ from bot.github.port import Call, Outcome
 from bot.github.reader import FetchedInstallation, NotOffered
 from bot.log.salts import generate_salt
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.sync import survey
 from bot.orchestrator.sync.import_differences import fetch_item_or_log_removal
@@ -33,8 +33,8 @@ from bot.record.inbound import (
     RepositoryChanged,
     RepositorySnapshot,
 )
-from bot.record.payload import FilesRead, ParkedChoice, Received, Unparked
-from bot.record.policy import OWNER_CONFIG_REPOSITORY, FileKind, FilePlace
+from bot.record.payload import ConfigFilesRead, Received, UnparkChoice, Unparked
+from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFileLocation, FileKind
 from bot.state.deliveries import MAX_WEBHOOK_DELAY
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, Scan, make_scan_installation_id
@@ -54,7 +54,7 @@ class Scanner:
 
     def __init__(
         self,
-        context: Context,
+        context: WorkerContext,
         dependencies: GatherDependencies,
         github: ReadOnlyGitHub,
         repositories: RepositoryFinder,
@@ -85,7 +85,7 @@ class Scanner:
         """Return True: a scan always goes on without a list that GitHub refuses."""
         return True
 
-    async def run_all(self, *jobs: ImportJob) -> None:
+    async def run_import_jobs(self, *jobs: ImportJob) -> None:
         """Run ``jobs`` concurrently. If one fails, its error is raised after the others have logged what they read."""
         for result in await asyncio.gather(*(job() for job in jobs), return_exceptions=True):
             if isinstance(result, BaseException):
@@ -121,7 +121,7 @@ class Scanner:
         """Decide what the last scan left undecided, and try again what it parked."""
         for cause, waiting in sorted(self.state.waiting.items(), key=lambda pair: pair[1].received):
             if waiting.parked is not None:
-                await self.context.propose(Unparked(cause, ParkedChoice.RETRY, "ecos scan"), cause)
+                await self.context.propose(Unparked(cause, UnparkChoice.RETRY, "ecos scan"), cause)
             await self.context.wait_for_decision(cause)
 
     async def list_vanished_repositories(self, owners: Sequence[str]) -> list[RepoId]:
@@ -199,7 +199,7 @@ class Scanner:
             for repo in sorted({item.repo for item in outside})
             if await self._check_still_visible(repo)
         }
-        await self.run_all(
+        await self.run_import_jobs(
             *(partial(self._refresh_item, item) for item in outside if item.repo in visible_repos)
         )
         await log_part_matches_of_all_plans(self.context)
@@ -227,7 +227,7 @@ class Scanner:
         name = work.repository.snapshot.name
         owner_kinds = (FileKind.OWNER,) if name.name.casefold() == OWNER_CONFIG_REPOSITORY else ()
         for kind in (*owner_kinds, FileKind.REPOSITORY):
-            place = FilePlace(repo, kind)
+            place = ConfigFileLocation(repo, kind)
             try:
                 data = read_contents(
                     await self.send(build_contents_call(work.installation, name, place.path))
@@ -241,7 +241,7 @@ class Scanner:
                 else build_config_file_record(data, place.kind, name, stored_file)
             )
             if file != stored_file:
-                await self.context.propose(FilesRead(((place, file),)), "configuration files")
+                await self.context.propose(ConfigFilesRead(((place, file),)), "configuration files")
 
     async def record_plan_files(self, repo: RepoId) -> None:
         """Log the list of plan files in ``repo``, unless nobody has pushed to it since they were last listed."""
@@ -341,7 +341,7 @@ class Scanner:
                 await step(importer)
             self.steps_done += 1
 
-        await self.run_all(*(partial(run_step, importer) for importer in importers))
+        await self.run_import_jobs(*(partial(run_step, importer) for importer in importers))
 
     async def _import_items(self, importer: Importer) -> None:
         """Do the first step of an import: list the repository's items, and read its configuration files if

@@ -19,7 +19,7 @@ from bot.cli.output.styled import build_cell, create_console, print_table
 from bot.cli.scan.report import Data
 from bot.features.plan_finder.facts import ListGapReason
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
-from bot.work.activity import Liveness
+from bot.work.activity import PlanLiveness
 
 Row = tuple[str | Text, ...]
 MAX_PLANS_SHOWN = 12
@@ -92,7 +92,7 @@ def show_plans(plans: list[Data], *, unfold: bool) -> None:
         (
             _build_item_link(plan),
             plan["title"],
-            _render_bar(plan) + (" dormant" if plan["activity"] == Liveness.DORMANT else ""),
+            _render_bar(plan) + (" dormant" if plan["activity"] == PlanLiveness.DORMANT else ""),
             *(str(plan[key] or "") for key in _OPEN_GROUP_LABELS),
         )
         for plan in listed
@@ -107,13 +107,13 @@ def _select_plans(plans: list[Data], *, unfold: bool) -> list[Data]:
     """Return the plans that get a row of their own."""
     if unfold:
         return [plan for plan in plans if plan["state"] == "open"]
-    return [plan for plan in plans if plan["activity"] == Liveness.LIVE]
+    return [plan for plan in plans if plan["activity"] == PlanLiveness.LIVE]
 
 
 def _summarize_idle_plans(plans: list[Data]) -> str:
     """Return the line that stands for all dormant and empty plans, if there are any."""
     groups = []
-    for kind in (Liveness.DORMANT, Liveness.EMPTY):
+    for kind in (PlanLiveness.DORMANT, PlanLiveness.EMPTY):
         if names := [_strip_owner(plan["item"]) for plan in plans if plan["activity"] == kind]:
             more = ", …" if names[MAX_FOLDED_NAMES:] else ""
             groups.append(f"{len(names)} {kind} ({', '.join(names[:MAX_FOLDED_NAMES])}{more})")
@@ -294,7 +294,7 @@ def _render_progress(plan: Data) -> Text:
     parts += [f"{plan[key]} {label}" for key, label in _GROUP_LABELS if plan[key]]
     if plan["criteria"]:
         parts.append(f"criteria: {plan['criteria_met']} of {plan['criteria']}")
-    if plan["activity"] == Liveness.DORMANT:
+    if plan["activity"] == PlanLiveness.DORMANT:
         parts.append("dormant")
     if plan["state"] != "open":
         parts.append(plan["state"])

@@ -17,7 +17,7 @@ from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.errors import UserMistake
 from bot.orchestrator.inputs import upstream
-from bot.record.inbound import LookDue
+from bot.record.inbound import ItemPollDue
 from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef, RepoId
@@ -147,7 +147,7 @@ class ScanSession:
         )
         self.repos = [*dict.fromkeys(repository.snapshot.id for repository in fully_read)]
         for item in [*upstream.list_followed_items(scanner.state)]:
-            await scanner.submit_inbound(LookDue(item))
+            await scanner.submit_inbound(ItemPollDue(item))
         await scanner.import_all(self.repos)
         refs = [
             IssueRef(repositories[0].snapshot.name, target.number)
@@ -155,4 +155,6 @@ class ScanSession:
             if target.number
         ]
         self.plans = await PlanReader(scanner).read_plans(refs)
-        await scanner.run_all(*(partial(scanner.record_plan_files, repo) for repo in self.repos))
+        await scanner.run_import_jobs(
+            *(partial(scanner.record_plan_files, repo) for repo in self.repos)
+        )

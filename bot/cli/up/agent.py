@@ -9,11 +9,16 @@ from bot.cli.output.formatting import collapse_whitespace
 from bot.errors import Misconfigured
 from bot.features.claims.barriers import find_policy_barrier
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    list_user_profile_names,
+    load_profile,
+    load_profiles,
+)
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, RepoName
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 NO_AGENT = "none"
 MAX_LISTED_ISSUES = 10
@@ -26,7 +31,7 @@ def find_installed_agents(environment: Mapping[str, str]) -> list[str]:
     return [name for name in names if _is_installed(profiles[name], environment)]
 
 
-def _is_installed(profile: Profile, environment: Mapping[str, str]) -> bool:
+def _is_installed(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> bool:
     try:
         _check_program(profile, environment)
     except Misconfigured:
@@ -34,7 +39,7 @@ def _is_installed(profile: Profile, environment: Mapping[str, str]) -> bool:
     return True
 
 
-def _check_program(profile: Profile, environment: Mapping[str, str]) -> None:
+def _check_program(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
     """Raise Misconfigured if the program that ``profile`` starts cannot be found."""
     null_path = Path(os.devnull)
     job = LaunchJob(
@@ -62,7 +67,7 @@ def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
 def list_agent_issues(ledger: LedgerView) -> list[IssueId]:
     """Return the open issues that the policy lets an agent take once they are ready."""
     state = ledger.state
-    issues = (item for item in state.items if is_workable(item, state))
+    issues = (item for item in state.items if is_open_issue_in_served_repo(item, state))
     return sorted(item for item in issues if find_policy_barrier(item, state) is None)
 
 
@@ -95,6 +100,6 @@ def list_likely_agent_repositories(ledger: LedgerView) -> list[RepoName]:
         *dict.fromkeys(
             state.repositories[item.repo].snapshot.name
             for item in issues
-            if is_workable(item, state)
+            if is_open_issue_in_served_repo(item, state)
         )
     ]

@@ -35,7 +35,9 @@ async def _limit_new_profile(environment: Mapping[str, str], agent: str) -> None
         if any(row.name == agent for row in listing.profiles):
             return
         await bot.call(ENROLL, runs.Enroll(agent))
-        await bot.call(SET, runs.Set(agent, runs.Limits(daily_minutes=DEFAULT_DAILY_MINUTES)))
+        await bot.call(
+            SET, runs.Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES))
+        )
     print_safe_text(
         substitute_program_name(
             f"{agent} works at most {DEFAULT_DAILY_MINUTES} minutes a day. "

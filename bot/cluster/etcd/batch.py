@@ -18,7 +18,7 @@ from bot.cluster.etcd.layout import (
     Position,
 )
 from bot.log.errors import Refused
-from bot.log.history import Slot
+from bot.log.history import LogSlot
 from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, TextId
@@ -45,11 +45,11 @@ class Batch:
     """The revision of each key that lists texts which were sent ahead."""
 
     @staticmethod
-    def from_entries(entries: Sequence[Proposal | Slot], stamped_at: Instant) -> "Batch":
+    def from_entries(entries: Sequence[Proposal | LogSlot], stamped_at: Instant) -> "Batch":
         """Build a batch from proposals or slots. Raises Refused if it is too large for etcd ever to accept."""
         batch = Batch()
         for entry in entries:
-            term = entry.term if isinstance(entry, Slot) else None
+            term = entry.term if isinstance(entry, LogSlot) else None
             text_ids = tuple(text.id for text in entry.texts)
             row = EtcdEntry(entry.kind, entry.key, entry.payload, stamped_at, text_ids, term)
             batch.rows.append(row)

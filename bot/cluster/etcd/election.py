@@ -41,7 +41,7 @@ class EtcdTimeouts:
     """The time until texts that were sent without their batch are deleted."""
 
 
-class Election:
+class EtcdElection:
     """Campaigns for leadership through etcd, and renews the lease while this replica leads."""
 
     def __init__(

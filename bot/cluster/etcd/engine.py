@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from typing import Any, TypeVar
 
 from bot.cluster.etcd.batch import Batch
-from bot.cluster.etcd.election import Election, EtcdTimeouts
+from bot.cluster.etcd.election import EtcdElection, EtcdTimeouts
 from bot.cluster.etcd.gateway import EtcdGateway
 from bot.cluster.etcd.layout import NOW_PREFIX
 from bot.cluster.etcd.mirror import LogMirror
@@ -18,7 +18,7 @@ from bot.config.group import EtcdAddress
 from bot.log.admission import find_required_term, validate_batch
 from bot.log.errors import NoLeader, Stopped
 from bot.log.history import History
-from bot.log.port import Electorate, Fence, Guarantees, Receipt, ReplicaRole, Status
+from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, Status
 from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Index, Instant, ReplicaId
@@ -49,15 +49,15 @@ class EtcdEngine:
         self._mirror = LogMirror(history, self._gateway)
         self._tail = self._mirror.tail
         self._sender = BatchSender(self._gateway, self._mirror, timeouts.timeout)
-        self._election = Election(self._gateway, self._mirror, replica, now, timeouts)
+        self._election = EtcdElection(self._gateway, self._mirror, replica, now, timeouts)
         self._sweeper = TextSweeper(self._gateway, self._mirror, history, timeouts.abandoned)
         self._drained = asyncio.Event()
         self._main_task = asyncio.create_task(self._run())
 
     @property
-    def guarantees(self) -> Guarantees:
+    def guarantees(self) -> LogGuarantees:
         """The fault tolerance of the log, from the number of nodes that etcd had when this replica started."""
-        return Guarantees(
+        return LogGuarantees(
             True,
             self._voting_node_count // 2 + 1,
             (self._voting_node_count - 1) // 2,

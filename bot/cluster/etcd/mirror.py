@@ -30,7 +30,7 @@ from bot.cluster.etcd.layout import (
     Position,
 )
 from bot.errors import BrokenInvariant, Misconfigured
-from bot.log.history import NO_TERM, Change, History, Slot
+from bot.log.history import NO_TERM, Change, History, LogSlot
 from bot.log.port import TERM_STARTED
 from bot.log.tail import LogTail
 from bot.record.text import Text
@@ -43,7 +43,7 @@ committed batch.
 POLL_INTERVAL_SECONDS = 0.5
 """The time between two reads when the watch reports nothing."""
 
-StoredCallback = Callable[[Sequence[Slot]], None]
+StoredCallback = Callable[[Sequence[LogSlot]], None]
 """A function that is called with the slots of a batch as soon as they are in the ledger."""
 
 
@@ -214,7 +214,7 @@ class LogMirror:
             {text for batch_rows in rows for row in batch_rows for text in row.texts}
         )
         index, term, term_start_revision = self.tail.head_index, self.term, self.term_start_revision
-        slots: list[Slot] = []
+        slots: list[LogSlot] = []
         slices_by_batch: dict[str, slice] = {}
         for batch, batch_rows in zip(batches, rows, strict=True):
             slices_by_batch[batch.key.rpartition("/")[2]] = slice(
@@ -228,7 +228,7 @@ class LogMirror:
                 index = Index(index + 1)
                 row_texts = tuple(texts[text] for text in row.texts if text in texts)
                 slots.append(
-                    Slot(index, term, row.kind, row.key, row.payload, row.stamped_at, row_texts)
+                    LogSlot(index, term, row.kind, row.key, row.payload, row.stamped_at, row_texts)
                 )
         last = batches[-1]
         position = Position(self.position.batches + len(batches), last.key, last.revision)

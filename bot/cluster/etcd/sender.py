@@ -16,7 +16,7 @@ from bot.cluster.etcd.layout import LEADER_KEY, WINDOW_BATCHES
 from bot.cluster.etcd.mirror import BATCHES_PER_READ, LogMirror
 from bot.log.admission import MAX_WAITING_PROPOSALS
 from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
-from bot.log.history import Slot
+from bot.log.history import LogSlot
 from bot.log.port import Receipt
 from bot.vocabulary import Term
 
@@ -120,7 +120,7 @@ class BatchSender:
             if call.term in ended_terms:
                 self._fail_append(call, NoLeader(f"term {call.term} is over"))
 
-    def _deliver_receipts(self, slots: Sequence[Slot]) -> None:
+    def _deliver_receipts(self, slots: Sequence[LogSlot]) -> None:
         """Give each in-flight append its receipts, now that the batch is in the ledger."""
         receipts = (Receipt(slot.index, slot.term) for slot in slots)
         for call in self._in_flight:

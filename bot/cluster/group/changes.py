@@ -8,7 +8,7 @@ from bot.cluster.group.member import REPORT_INTERVAL_SECONDS, GroupMember
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging.peers import MemberIdentity
-from bot.record.group import GroupChanged, Seat
+from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 from bot.vocabulary import ReplicaId
 
 MAX_RAFT_MEMBERS = 7
@@ -19,7 +19,7 @@ MAX_POLL_ROUNDS = 100
 _TRANSFER_TOPIC = "transfer"
 
 
-def validate_seats(seats: Collection[Seat], *, etcd: bool) -> None:
+def validate_seats(seats: Collection[GroupMemberSeat], *, etcd: bool) -> None:
     """Raise UserMistake if a group would have too many members, or if two would share a name or an address."""
     max_members = MAX_ETCD_MEMBERS if etcd else MAX_RAFT_MEMBERS
     if len(seats) > max_members:
@@ -40,12 +40,14 @@ class GroupAdmin:
         self._roster = member.roster
         member.peers.register_message_handler(_TRANSFER_TOPIC, self._handle_transfer_request)
 
-    async def add_member(self, seat: Seat) -> None:
+    async def add_member(self, seat: GroupMemberSeat) -> None:
         """Add ``seat`` to the group as a new member. Adding the same one again is harmless."""
         await self._member.catch_up()
         etcd = self._member.engine.electorate is None
         validate_seats({*self._roster.seats.values(), seat}, etcd=etcd)
-        await self._member.commit_group_change(GroupChanged(self._roster.group, added=(seat,)))
+        await self._member.commit_group_change(
+            ReplicaGroupChanged(self._roster.group, added=(seat,))
+        )
         if self._roster.seats.get(seat.name) != seat:
             raise UserMistake(f"{seat.name} was added or removed meanwhile: try again")
 
@@ -63,7 +65,9 @@ class GroupAdmin:
             raise UserMistake(
                 f"without {name}, too few members would be up: first start or remove those that are down, or add one"
             )
-        await member.commit_group_change(GroupChanged(self._roster.group, removed=(seat.serial,)))
+        await member.commit_group_change(
+            ReplicaGroupChanged(self._roster.group, removed=(seat.serial,))
+        )
         if seat.serial not in self._roster.revoked:
             raise UserMistake(f"{name} is the last member now")
         if replica == member.peers.me.replica:
@@ -91,7 +95,7 @@ class GroupAdmin:
     def _handle_transfer_request(self, _: MemberIdentity, successor: bytes) -> None:
         self._member.engine.transfer_leadership(ReplicaId(successor.decode()))
 
-    async def _find_seat(self, name: str) -> Seat:
+    async def _find_seat(self, name: str) -> GroupMemberSeat:
         """Catch up with the group, and return the seat of the member ``name``. Raises UserMistake if there is none."""
         await self._member.catch_up()
         with suppress(KeyError):

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 
 from bot.orchestrator.runtime.recovery import build_snapshot
-from bot.record.group import GroupChanged
+from bot.record.group import ReplicaGroupChanged
 from bot.record.payload import Payload, TermStarted
 from bot.state.model import State
 from bot.vocabulary import Index
@@ -36,7 +36,7 @@ class StateCheckpoints:
         starts_new_period = (
             after.recorded_at // CHECKPOINT_PERIOD_MS > before.recorded_at // CHECKPOINT_PERIOD_MS
         )
-        if starts_new_period or isinstance(payload, (TermStarted, GroupChanged)):
+        if starts_new_period or isinstance(payload, (TermStarted, ReplicaGroupChanged)):
             self._state_to_hash = after
 
     async def run(self) -> None:

@@ -17,11 +17,11 @@ from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.config.group import AUTHORITY_NAME, EtcdAddress, read_group_file
 from bot.config.plain_text import read_text
 from bot.frozen import replace as changed
-from bot.log.history import Change, History, Slot
+from bot.log.history import Change, History, LogSlot
 from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
-from bot.record.group import GroupChanged, Seat
+from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 from bot.system.clock import wall_clock
 from bot.system.private_files import write_private_file
 from bot.vocabulary import Index, Instant, ReplicaId, Term
@@ -44,11 +44,11 @@ class GroupFolder:
 
     def write_group_files(
         self,
-        seats: Sequence[Seat],
+        seats: Sequence[GroupMemberSeat],
         founder: ReplicaId,
         founding_index: int,
         etcd: EtcdAddress | None = None,
-    ) -> GroupChanged:
+    ) -> ReplicaGroupChanged:
         """Write all files of a new group, and return the entry that founds it, which belongs at ``founding_index``."""
         group = f"group-{token_hex(6)}"
         shared_config = {"group": group, "founder": founder, "founded": founding_index}
@@ -60,11 +60,11 @@ class GroupFolder:
             yaml.safe_dump(shared_config | _build_etcd_config(etcd), sort_keys=False),
         )
         issued_seats = tuple(map(self.issue_member_files, seats))
-        return GroupChanged(
+        return ReplicaGroupChanged(
             group, issued_seats, ((issued_seats[0].serial, founder),), agreed=get_own_version()
         )
 
-    def issue_member_files(self, seat: Seat) -> Seat:
+    def issue_member_files(self, seat: GroupMemberSeat) -> GroupMemberSeat:
         """Write the certificate and the configuration of ``seat``, and return the seat with its certificate's
         serial.
         """
@@ -92,7 +92,7 @@ class GroupFolder:
 async def create_group(
     history: History,
     folder: GroupFolder,
-    seats: Sequence[Seat],
+    seats: Sequence[GroupMemberSeat],
     etcd: EtcdAddress | None = None,
     tokens: Sequence[Proposal] = (),
 ) -> None:
@@ -122,7 +122,7 @@ async def create_group(
 
 def build_founding_write(
     history: History,
-    founding_change: GroupChanged,
+    founding_change: ReplicaGroupChanged,
     key: str,
     now: Instant,
     tokens: Sequence[Proposal] = (),
@@ -133,11 +133,15 @@ def build_founding_write(
     """
     tip, proposals = (
         history.get_tip(),
-        (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(founding_change, GROUP_ENTRY_KEY)),
+        (
+            Proposal(TERM_STARTED, key, b""),
+            *tokens,
+            codec.encode_as_proposal(founding_change, GROUP_ENTRY_KEY),
+        ),
     )
     term = Term(max(history.get_vote().term, tip.term) + 1)
     slots = tuple(
-        Slot(Index(index), term, proposal.kind, proposal.key, proposal.payload, now)
+        LogSlot(Index(index), term, proposal.kind, proposal.key, proposal.payload, now)
         for index, proposal in enumerate(proposals, tip.index + 1)
     )
     return Change(replace(history.get_vote(), term=term), slots=slots, commit_to=slots[-1].index)

@@ -10,7 +10,7 @@ from secrets import randbelow
 from bot.cluster.group.founding import GroupFolder
 from bot.config.folder import LEADER_LINK_NAME
 from bot.errors import Misconfigured
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 
 LOOPBACK = "127.0.0.1"
 _MEMBER_PORTS = range(20_000, 32_000)
@@ -47,7 +47,9 @@ class LocalGroup:
         new_link.replace(self.path / LEADER_LINK_NAME)
 
 
-def allocate_local_seats(names: Iterable[str], taken_addresses: Iterable[str] = ()) -> list[Seat]:
+def allocate_local_seats(
+    names: Iterable[str], taken_addresses: Iterable[str] = ()
+) -> list[GroupMemberSeat]:
     """Return a seat for each name, with a free port on the loopback address.
 
     ``taken_addresses`` are the addresses of other members, which must not be used again.
@@ -63,4 +65,4 @@ def allocate_local_seats(names: Iterable[str], taken_addresses: Iterable[str] = 
                     return candidate
         raise Misconfigured(f"cannot listen on {LOOPBACK}: the members need a port there")
 
-    return [Seat(name, reserve_free_address(), "", (name,)) for name in names]
+    return [GroupMemberSeat(name, reserve_free_address(), "", (name,)) for name in names]

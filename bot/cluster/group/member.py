@@ -12,13 +12,13 @@ import structlog
 from bot import __version__
 from bot.cluster.group.checkpoints import StateCheckpoints, StateHasher, hash_state_in_thread
 from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
-from bot.cluster.group.roster import GROUP_ENTRY_KEY, Roster
+from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
 from bot.cluster.group.versions import VersionCheckedLog, find_common_version
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.log.port import ConsensusEngine, Fence
 from bot.messaging.peers import Peers, Removed
 from bot.record import codec
-from bot.record.group import GroupChanged, ReleaseVersion
+from bot.record.group import ReplicaGroupChanged, SupportedLogVersions
 from bot.record.payload import Payload
 from bot.replica import Replica
 from bot.state.model import State
@@ -42,8 +42,8 @@ class GroupMember:
         self,
         engine: ConsensusEngine,
         peers: Peers,
-        roster: Roster,
-        version: ReleaseVersion,
+        roster: MemberRoster,
+        version: SupportedLogVersions,
         digest: StateHasher = hash_state_in_thread,
     ) -> None:
         self.engine = engine
@@ -100,9 +100,9 @@ class GroupMember:
                 "this member is behind its group, or no majority answers: try again, or ask another one"
             ) from None
 
-    async def commit_group_change(self, change: GroupChanged) -> None:
+    async def commit_group_change(self, change: ReplicaGroupChanged) -> None:
         """Append ``change`` to the log, and wait until the roster includes it. Raises Outage."""
-        (receipt,) = await self.log.append([codec.encode(change, GROUP_ENTRY_KEY)])
+        (receipt,) = await self.log.append([codec.encode_as_proposal(change, GROUP_ENTRY_KEY)])
         await self._wait_until_applied(receipt.index)
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
@@ -110,7 +110,7 @@ class GroupMember:
         self._state = after
         self._state_changed.set()
         self._checkpoints.on_entry_folded(before, after, payload)
-        if isinstance(payload, GroupChanged):
+        if isinstance(payload, ReplicaGroupChanged):
             self.roster.apply(payload)
             require_agreed_version(self.version, self.roster)
 
@@ -178,7 +178,9 @@ class GroupMember:
         addresses = {
             seat.name: seat.address for seat in (*leaving.values(), *roster.seats.values())
         }
-        self.peers.set_expected_members(addresses, roster.revoked.keys() - leaving.keys())
+        self.peers.update_connections_and_revocations(
+            addresses, roster.revoked.keys() - leaving.keys()
+        )
 
     def _exchange_reports(self) -> None:
         """Send this member's report to the others. Raises Misconfigured if its state differs from that of a
@@ -223,9 +225,9 @@ class GroupMember:
         """Do the leader's most urgent duty: admit newcomers, raise the version, hand over, or adjust the voters."""
         roster = self.roster
         if newcomers := self._list_newcomers():  # first, since their versions count too
-            await self.commit_group_change(GroupChanged(roster.group, joined=newcomers))
+            await self.commit_group_change(ReplicaGroupChanged(roster.group, joined=newcomers))
         elif version := self._find_upgrade_version():
-            await self.commit_group_change(GroupChanged(roster.group, agreed=version))
+            await self.commit_group_change(ReplicaGroupChanged(roster.group, agreed=version))
         elif not self.can_act and (successors := self.list_successors()):
             self.engine.transfer_leadership(successors[0])
         else:
@@ -260,7 +262,7 @@ class GroupMember:
             if peer.replica in reports and reports[peer.replica].version.can_read(roster.version)
         )
 
-    def _find_upgrade_version(self) -> ReleaseVersion | None:
+    def _find_upgrade_version(self) -> SupportedLogVersions | None:
         """Return a newer version than the agreed one that all members support, or None if there is none.
 
         There is no upgrade while Raft still needs a removed member, since that member would stop if it is
@@ -283,7 +285,7 @@ class GroupMember:
             await self._state_changed.wait()
 
 
-def require_agreed_version(own_version: ReleaseVersion, roster: Roster) -> None:
+def require_agreed_version(own_version: SupportedLogVersions, roster: MemberRoster) -> None:
     """Raise NewerLedger if this ecos is older than the version that the group agreed on."""
     if not own_version.can_read(roster.version):
         raise NewerLedger(

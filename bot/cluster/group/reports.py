@@ -7,7 +7,7 @@ from bot.config.settings import Settings
 from bot.frozen import dataclass
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.record import codec
-from bot.record.group import ReleaseVersion
+from bot.record.group import SupportedLogVersions
 from bot.vocabulary import Index, ReplicaId
 
 REPORT_TOPIC = "report"
@@ -26,7 +26,9 @@ class SettingsHashes:
 
     @classmethod
     def from_settings(cls, settings: Settings) -> "SettingsHashes":
-        secrets = (codec.dump((settings.app_id, secret)) for secret in settings.webhook_secrets)
+        secrets = (
+            codec.encode_document((settings.app_id, secret)) for secret in settings.webhook_secrets
+        )
         policy = compute_policy_hash(settings.policy) if settings.policy else ""
         return cls(policy, frozenset(sha256(encoded).hexdigest() for encoded in secrets))
 
@@ -36,7 +38,7 @@ class Report:
     """What a member tells the others about its own condition in each round."""
 
     release: str
-    version: ReleaseVersion
+    version: SupportedLogVersions
     applied: Index
     starting: bool
     """Whether the member has yet to catch up with the group after its start."""
@@ -78,7 +80,7 @@ class ReportExchange:
         """Send ``own_report`` to all connected members, and forget stale reports. Call it once in each round."""
         self._round += 1
         self.current[self._peers.me.replica] = own_report
-        body = codec.dump(own_report)
+        body = codec.encode_document(own_report)
         for peer in self._peers.connected:
             self._peers.send_message(peer.replica, REPORT_TOPIC, body)
         for replica, last_round in [*self._last_report_round.items()]:
@@ -86,7 +88,7 @@ class ReportExchange:
                 self._forget_report(replica)
 
     def _receive_report(self, peer: MemberIdentity, body: bytes) -> None:
-        self.current[peer.replica] = codec.load(Report, body)
+        self.current[peer.replica] = codec.decode_document(Report, body)
         self._last_report_round[peer.replica] = self._round
 
     def _forget_report(self, replica: ReplicaId) -> None:

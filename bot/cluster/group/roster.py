@@ -5,31 +5,31 @@ Every version of ecos must get the same result.
 
 from bot.log.history import HistoryReader
 from bot.record import codec
-from bot.record.group import GroupChanged, ReleaseVersion, Seat
+from bot.record.group import GroupMemberSeat, ReplicaGroupChanged, SupportedLogVersions
 from bot.vocabulary import ReplicaId
 
 GROUP_ENTRY_KEY = "group"
 """The key of all log entries that change a group."""
 
 
-class Roster:
+class MemberRoster:
     """The members of a group and the version that they agreed on, as the log records them."""
 
     def __init__(self, group: str, history: HistoryReader) -> None:
         self.group = group
-        self.seats: dict[str, Seat] = {}
+        self.seats: dict[str, GroupMemberSeat] = {}
         """The seats of the current members, by name."""
         self.replicas: dict[str, ReplicaId] = {}
         """The replica ids by certificate serial, including those of removed members."""
-        self.revoked: dict[str, Seat] = {}
+        self.revoked: dict[str, GroupMemberSeat] = {}
         """The seats of the removed members, by certificate serial."""
-        self.version: ReleaseVersion | None = None
+        self.version: SupportedLogVersions | None = None
         for committed in history.find_entries_by_key(GROUP_ENTRY_KEY):
             change = codec.decode(committed.entry)
-            if isinstance(change, GroupChanged):
+            if isinstance(change, ReplicaGroupChanged):
                 self.apply(change)
 
-    def apply(self, change: GroupChanged) -> None:
+    def apply(self, change: ReplicaGroupChanged) -> None:
         """Update the roster with a change from the log.
 
         A change of an earlier group has no effect. Neither has adding a name that is taken, or removing the
@@ -57,7 +57,7 @@ class Roster:
             self.version = change.agreed
 
     @property
-    def joined(self) -> dict[ReplicaId, Seat]:
+    def joined(self) -> dict[ReplicaId, GroupMemberSeat]:
         """The seats of the members that have started at least once, by replica id."""
         seats = self.seats.values()
         return {self.replicas[seat.serial]: seat for seat in seats if seat.serial in self.replicas}
@@ -71,5 +71,5 @@ def has_joined(replica: str | None, history: HistoryReader) -> bool:
     return any(
         replica in dict(change.joined).values()
         for change in changes
-        if isinstance(change, GroupChanged)
+        if isinstance(change, ReplicaGroupChanged)
     )

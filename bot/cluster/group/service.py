@@ -14,7 +14,7 @@ from bot.cluster.group.changes import GroupAdmin
 from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS, GroupMember, require_agreed_version
 from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.cluster.group.reports import SettingsHashes
-from bot.cluster.group.roster import Roster
+from bot.cluster.group.roster import MemberRoster
 from bot.cluster.group.status import GroupStatus, build_group_status, render_group_summary
 from bot.cluster.group.versions import get_own_version
 from bot.cluster.mesh.certificates import TlsCredentials
@@ -27,7 +27,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.history import History
 from bot.log.port import ConsensusEngine
 from bot.messaging.peers import MemberIdentity
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
 from bot.vocabulary import Instant
@@ -52,7 +52,7 @@ class GroupService:
     ) -> None:
         credentials = TlsCredentials.read(file.certificate)
         me = ensure_ledger_owner(history, file.group, credentials.name, settings.ledger_path)
-        roster, version = Roster(file.group, history), get_own_version()
+        roster, version = MemberRoster(file.group, history), get_own_version()
         require_agreed_version(version, roster)
         self.listening = listen_for_members(*file.listen, settings)
         self.mesh = Mesh(file.group, me, credentials)
@@ -120,7 +120,7 @@ class GroupService:
             case {"group": "current"}:
                 await self.member.catch_up()
             case {"group": "add", "seat": dict(seat)}:
-                await self._changes.add_member(from_plain(Seat, seat))
+                await self._changes.add_member(from_plain(GroupMemberSeat, seat))
             case {"group": "remove", "name": str(name)}:
                 await self._changes.remove_member(name)
             case {"group": "transfer", "name": str(name)}:

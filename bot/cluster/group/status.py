@@ -8,7 +8,7 @@ from prometheus_client.registry import Collector
 
 from bot.cluster.group.member import GroupMember
 from bot.consensus.pbft.committee import compute_quorum_size
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 
 ACTIVE_ROLES = ("leader", "follower", "primary", "backup", "executor")
 """The roles of members that count as up."""
@@ -161,7 +161,7 @@ def _render_pbft_summary(status: GroupStatus) -> str:
 
 
 def _build_member_status(
-    member: GroupMember, seat: Seat, problems: Mapping[str, str]
+    member: GroupMember, seat: GroupMemberSeat, problems: Mapping[str, str]
 ) -> MemberStatus:
     row, reports = MemberStatus(seat.name, seat.address, seat.repositories), member.reports.current
     me, electorate, agreed_version = (

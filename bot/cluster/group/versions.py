@@ -4,25 +4,25 @@ import json
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.cluster.group.roster import Roster
+from bot.cluster.group.roster import MemberRoster
 from bot.log.errors import NotCommitted
 from bot.log.port import Fence, Log, Receipt
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import upcasters
 from bot.record.entry import CommittedEntry, Proposal
-from bot.record.group import ReleaseVersion
+from bot.record.group import SupportedLogVersions
 from bot.record.kind import ALL_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import Index
 
 
-def get_own_version() -> ReleaseVersion:
+def get_own_version() -> SupportedLogVersions:
     """Return the versions of the fold, the rules and each kind of entry in this ecos."""
     kinds = tuple((kind, upcasters.get_current_version(kind)) for kind in sorted(ALL_KINDS.rows))
-    return ReleaseVersion(FOLD_VERSION, RULES_VERSION, kinds)
+    return SupportedLogVersions(FOLD_VERSION, RULES_VERSION, kinds)
 
 
-def find_common_version(versions: Collection[ReleaseVersion]) -> ReleaseVersion | None:
+def find_common_version(versions: Collection[SupportedLogVersions]) -> SupportedLogVersions | None:
     """Return the one of ``versions`` that all the others support, or None if there is none."""
     return next(
         (version for version in versions if all(other.can_read(version) for other in versions)),
@@ -35,8 +35,8 @@ class VersionCheckedLog:
     """A ``Log`` that refuses entries whose kind, or version of that kind, the group has not agreed on."""
 
     log: Log
-    roster: Roster
-    own: ReleaseVersion
+    roster: MemberRoster
+    own: SupportedLogVersions
     """The version of this member's ecos."""
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:

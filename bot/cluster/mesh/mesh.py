@@ -101,7 +101,9 @@ class Mesh:
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._disconnect_handlers.append(handler)
 
-    def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
+    def update_connections_and_revocations(
+        self, addresses: Mapping[str, str], revoked: Collection[str]
+    ) -> None:
         self._addresses, self._revoked_serials = addresses, revoked
         for connection in [
             connection

@@ -8,7 +8,7 @@ from bot.consensus.pbft.committee import Committee
 from bot.log.admission import find_required_term, validate_batch
 from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import History
-from bot.log.port import Fence, Guarantees, Receipt, ReplicaRole, Status
+from bot.log.port import Fence, LogGuarantees, Receipt, ReplicaRole, Status
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant
@@ -41,9 +41,9 @@ class PbftEngine:
         """The state of the protocol. Callers may only read it."""
 
     @property
-    def guarantees(self) -> Guarantees:
+    def guarantees(self) -> LogGuarantees:
         committee = self.member.committee
-        return Guarantees(
+        return LogGuarantees(
             self._history.is_durable, committee.quorum_size, committee.max_faulty, byzantine=True
         )
 

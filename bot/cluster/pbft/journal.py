@@ -10,11 +10,11 @@ from bot.cluster.frame import encode_text
 from bot.cluster.pbft.requests import decode_proposals
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_bytes
-from bot.consensus.pbft.storage import ExecutedBatch, Ready, RecordKind
+from bot.consensus.pbft.storage import ExecutedBatch, PbftReady, RecordKind
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
 from bot.log.admission import find_required_term
-from bot.log.history import Change, History, Slot
+from bot.log.history import Change, History, LogSlot
 from bot.log.port import TERM_STARTED, Receipt
 from bot.record import codec
 from bot.record.entry import Proposal
@@ -72,9 +72,9 @@ class PbftJournal:
         )
         return replace(batch, requests=tuple(requests))
 
-    def build_history_change(self, ready: Ready) -> tuple[Change, ReceiptsByRequest]:
+    def build_history_change(self, ready: PbftReady) -> tuple[Change, ReceiptsByRequest]:
         """Return the write that stores ``ready``, and the receipts of this member's own requests."""
-        slots: list[Slot] = []
+        slots: list[LogSlot] = []
         receipts_by_request: ReceiptsByRequest = {}
         webhook_receipts: dict[str, Receipt] = {}
         records = [(*key, value) for key, value in ready.records.items()]
@@ -95,7 +95,7 @@ class PbftJournal:
     def _add_batch_entries(
         self,
         executed: ExecutedBatch,
-        slots: list[Slot],
+        slots: list[LogSlot],
         receipts_by_request: ReceiptsByRequest,
         webhook_receipts: dict[str, Receipt],
     ) -> None:
@@ -119,7 +119,7 @@ class PbftJournal:
             for proposal in () if term_has_ended else proposals:
                 index, term = Index(index + 1), Term(term + (proposal.kind == TERM_STARTED))
                 slots.append(
-                    Slot(
+                    LogSlot(
                         index,
                         term,
                         proposal.kind,

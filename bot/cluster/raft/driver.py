@@ -12,8 +12,8 @@ from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.node import RaftNode
-from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady, Ready
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.ready import PersistRequest, ProposalsDropped, RaftReady, ReadReady
+from bot.consensus.raft.roles import RaftRole
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.log.admission import find_required_term
@@ -115,7 +115,7 @@ class RaftDriver:
         self._last_ticket = 0
         self._last_request_number = 0
         self._current_tick = 0
-        self._ready_in_progress: Ready | None = None
+        self._ready_in_progress: RaftReady | None = None
         self._results: list[CallResult] = []
 
     @property
@@ -124,7 +124,7 @@ class RaftDriver:
 
     @property
     def is_leader(self) -> bool:
-        return self.node.member.role is Role.LEADER
+        return self.node.member.role is RaftRole.LEADER
 
     @property
     def applied_index(self) -> Index:
@@ -236,7 +236,7 @@ class RaftDriver:
         for entry in ready.apply if self._tickets_by_command else ():
             self._record_receipt(entry)
         for response in ready.respond:
-            self._handle_response(response)
+            self._record_read_index(response)
         self._complete_reached_barriers()
         answers, self._results = tuple(self._results), []
         return FinishedTurn(ready.late, committed, answers)
@@ -278,7 +278,9 @@ class RaftDriver:
             if number not in pending.placed
         ]
         self.node.propose(*missing)
-        dropped = any(isinstance(response, Dropped) for response in self.node.member.responses)
+        dropped = any(
+            isinstance(response, ProposalsDropped) for response in self.node.member.responses
+        )
         for append in appends:
             append.tried = append.tried or not dropped
             append.again_at = self._current_tick + (1 if dropped else self._retry.again)
@@ -288,17 +290,18 @@ class RaftDriver:
         """Handle the responses that the node has for this member itself. They need not wait for the disk."""
         responses, self.node.member.responses = self.node.member.responses, []
         for response in responses:
-            self._handle_response(response)
+            self._record_read_index(response)
         if responses:
             self._complete_reached_barriers()
 
-    def _handle_response(self, response: ReadReady | Dropped) -> None:
+    def _record_read_index(self, response: ReadReady | ProposalsDropped) -> None:
+        """Give the index of a ``ReadReady`` to the read barriers that wait for it, and ignore dropped proposals."""
         match response:
             case ReadReady(read, index):
                 for barrier in self._barriers.values():
                     if barrier.read == read and barrier.index is None:
                         barrier.index = index
-            case Dropped():
+            case ProposalsDropped():
                 pass  # it is tried again after some ticks
 
     def _record_receipt(self, entry: Entry) -> None:

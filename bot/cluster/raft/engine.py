@@ -15,7 +15,7 @@ from bot.consensus.raft.membership import MembershipChange
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
 from bot.log.errors import NotCommitted, OutcomeUnknown, Overloaded, Stopped
 from bot.log.history import History
-from bot.log.port import Electorate, Fence, Guarantees, Receipt, ReplicaRole, Status
+from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, Status
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
@@ -53,10 +53,12 @@ class RaftEngine:
         self._tail = self._runner.tail
 
     @property
-    def guarantees(self) -> Guarantees:
+    def guarantees(self) -> LogGuarantees:
         voters = len(self._member.configuration.voters.incoming.voters)
         tolerated = max(0, (voters - 1) // 2)
-        return Guarantees(self._history.is_durable, voters - tolerated, tolerated, byzantine=False)
+        return LogGuarantees(
+            self._history.is_durable, voters - tolerated, tolerated, byzantine=False
+        )
 
     @property
     def fence(self) -> Fence | None:

@@ -18,19 +18,19 @@ from bot.consensus.raft.entry import (
     HardState,
     Opening,
     Position,
-    Snapshot,
+    RaftSnapshot,
 )
 from bot.consensus.raft.membership import (
     Change,
     ChangeKind,
     Configuration,
+    JointTransition,
     MembershipChange,
-    Transition,
 )
 from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.frozen import replace
-from bot.log.history import START_INDEX, History, Slot, Vote
+from bot.log.history import START_INDEX, History, LogSlot, Vote
 from bot.log.history import Change as Write
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
@@ -100,7 +100,7 @@ class RaftJournal:
         candidate = None if vote.candidate is None else to_node_id(vote.candidate)
         return HardState(vote.term, candidate, head.index)
 
-    def read_snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> RaftSnapshot:
         """Return the snapshot from which this member starts: its checkpoint, unless that belongs to an earlier group.
 
         This snapshot is never sent to another member.
@@ -108,7 +108,7 @@ class RaftJournal:
         head = self._history.get_head().index
         if self._checkpoint:
             try:
-                checkpoint = msgpack.decode(self._checkpoint, type=Snapshot)
+                checkpoint = msgpack.decode(self._checkpoint, type=RaftSnapshot)
             except MsgspecError as error:
                 raise Misconfigured(
                     f"the ledger's checkpoint is damaged ({error}): join again with an empty folder"
@@ -116,7 +116,7 @@ class RaftJournal:
             if self._founded < checkpoint.last.index <= head:
                 return checkpoint
         index = min(self._founded, head)
-        return Snapshot(Position(index, self.find_term(index) or Term(0)), self._founders)
+        return RaftSnapshot(Position(index, self.find_term(index) or Term(0)), self._founders)
 
     def needs_checkpoint(self, applied: Index, interval: int) -> bool:
         """Return whether ``interval`` entries were applied, or too many bytes written, since the last checkpoint."""
@@ -124,7 +124,7 @@ class RaftJournal:
             1 if self._bytes_since_checkpoint > MAX_BYTES_BETWEEN_CHECKPOINTS else interval
         )
 
-    def stage_checkpoint(self, snapshot: Snapshot) -> None:
+    def stage_checkpoint(self, snapshot: RaftSnapshot) -> None:
         """Keep the configuration and sessions of ``snapshot``, to be stored with the next write."""
         self._checkpoint = msgpack.encode(snapshot)
         self._checkpoint_index, self._bytes_since_checkpoint = snapshot.last.index, 0
@@ -250,7 +250,7 @@ class RaftJournal:
         return slot.term
 
 
-def entry_to_slot(entry: Entry) -> Slot:
+def entry_to_slot(entry: Entry) -> LogSlot:
     """Convert a Raft entry to the slot that the history stores."""
     position = (entry.index, entry.term)
     stamp = Instant(entry.stamp)
@@ -265,7 +265,7 @@ def entry_to_slot(entry: Entry) -> Slot:
                 command_id.origin, command_id.incarnation, command_id.number, settled
             )
             mark = b"" if command_id.origin == NO_NODE else mark
-            return Slot(
+            return LogSlot(
                 *position,
                 proposal.kind,
                 proposal.key,
@@ -275,15 +275,15 @@ def entry_to_slot(entry: Entry) -> Slot:
                 mark,
             )
         case MembershipChange() as change:
-            proposal = codec.encode(
+            proposal = codec.encode_as_proposal(
                 MembershipChanged(format_membership_change(change)), MEMBERSHIP_CHANGED
             )
-            return Slot(*position, proposal.kind, proposal.key, proposal.payload, stamp)
+            return LogSlot(*position, proposal.kind, proposal.key, proposal.payload, stamp)
         case Opening(leader):
-            return Slot(*position, TERM_STARTED, to_replica_id(leader), b"", stamp)
+            return LogSlot(*position, TERM_STARTED, to_replica_id(leader), b"", stamp)
 
 
-def slot_to_entry(slot: Slot) -> Entry:
+def slot_to_entry(slot: LogSlot) -> Entry:
     """Convert a slot of the history back to a Raft entry."""
     match slot.kind:
         case kind if kind == TERM_STARTED:
@@ -301,12 +301,12 @@ def slot_to_entry(slot: Slot) -> Entry:
             return _build_command_entry(slot, CommandId(origin, incarnation, number), settled)
 
 
-def _build_inherited_entry(slot: Slot) -> Entry:
+def _build_inherited_entry(slot: LogSlot) -> Entry:
     """Convert a slot of any kind that was written before the group existed to a command whose id no member uses."""
     return _build_command_entry(slot, CommandId(NO_NODE, 0, slot.index), slot.index)
 
 
-def _build_command_entry(slot: Slot, command_id: CommandId, settled: int) -> Entry:
+def _build_command_entry(slot: LogSlot, command_id: CommandId, settled: int) -> Entry:
     data = encode_proposal(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
     return Entry(slot.index, slot.term, Command(command_id, settled, data), slot.stamped_at)
 
@@ -326,5 +326,5 @@ def parse_membership_change(text: str) -> MembershipChange:
     pairs = re.findall(r"(\w+) (\d+)", changes)
     return MembershipChange(
         tuple(Change(ChangeKind(kind), NodeId(int(node))) for kind, node in pairs),
-        Transition(transition),
+        JointTransition(transition),
     )

@@ -14,7 +14,7 @@ from bot.cluster.raft.settings import MemberBootstrap, RaftRunnerSettings
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import Forward, RaftMessage
 from bot.consensus.raft.node import RaftNode
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.log.errors import OutcomeUnknown
 from bot.log.history import History
 from bot.log.port import Fence
@@ -116,7 +116,7 @@ class RaftRunner(ProtocolDriver):
         started_at, total_ticks = self._loop.time(), 0
         while True:
             is_only_voter = member.configuration.voters.voters == {member.me}
-            if is_only_voter and member.role is Role.FOLLOWER:
+            if is_only_voter and member.role is RaftRole.FOLLOWER:
                 self.step_protocol(self.driver.node.campaign)
             await asyncio.sleep(tick)
             previous_ticks, total_ticks = (

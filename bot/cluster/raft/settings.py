@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from bot.cluster.protocol_driver import WriteFunction
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.journal import to_node_id, to_replica_id
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
@@ -54,7 +54,7 @@ class MemberBootstrap:
         for replica in (me, founder):
             if not 0 < to_node_id(replica) < 2**64 or to_replica_id(to_node_id(replica)) != replica:
                 raise Misconfigured(f"{replica}: name a member replica-N, with 0 < N < 2^64")
-        voters = Majority(frozenset({to_node_id(founder)}))
+        voters = MajorityQuorum(frozenset({to_node_id(founder)}))
         return cls(to_node_id(me), Configuration(JointMajority(voters)), founded=founded)
 
 

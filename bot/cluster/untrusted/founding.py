@@ -21,8 +21,8 @@ from bot.config.pbft import (
 from bot.consensus.pbft.committee import EXECUTOR, MAX_REPLICAS, MIN_REPLICAS
 from bot.consensus.pbft.ed25519 import KEY_BYTES, derive_public_key
 from bot.errors import Misconfigured
-from bot.log.history import Change, Head, History
-from bot.record.group import Seat
+from bot.log.history import Change, CommittedHead, History
+from bot.record.group import GroupMemberSeat
 from bot.system.private_files import write_private_file
 
 
@@ -40,7 +40,10 @@ def validate_replica_names(names: Sequence[str]) -> None:
 
 
 def create_pbft_group(
-    history: History, folder: GroupFolder, seats: Sequence[Seat], copy_to: Callable[[Path], None]
+    history: History,
+    folder: GroupFolder,
+    seats: Sequence[GroupMemberSeat],
+    copy_to: Callable[[Path], None],
 ) -> None:
     """Write the files of a new PBFT group into ``folder``, and make ``history`` the executor's ledger.
 
@@ -60,7 +63,9 @@ def create_pbft_group(
         raise
 
 
-def write_member_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> None:
+def write_member_files(
+    folder: GroupFolder, seats: Sequence[GroupMemberSeat], founded: CommittedHead
+) -> None:
     """Write the configuration file and the certificate of each member. Raises OSError.
 
     ``seats`` lists the executor first, then the replicas. ``founded`` is the end of the log that all members
@@ -106,7 +111,7 @@ def load_member_credentials(file: PbftFile) -> TlsCredentials:
     return credentials
 
 
-def validate_initial_ledger(file: PbftFile, head: Head, path: Path) -> None:
+def validate_initial_ledger(file: PbftFile, head: CommittedHead, path: Path) -> None:
     """Raise Misconfigured unless the ledger at ``path`` is the one that the group began with.
 
     This is required at a member's first start.
@@ -124,6 +129,8 @@ def validate_initial_ledger(file: PbftFile, head: Head, path: Path) -> None:
 def enrol_ledger(history: History, file: PbftFile, path: Path) -> None:
     """Tie the ledger at ``path`` to this member, unless that is already done. Raises Misconfigured."""
     if history.get_vote().group is None:
-        validate_initial_ledger(file, Head(history.get_tip().index, history.get_head().hash), path)
+        validate_initial_ledger(
+            file, CommittedHead(history.get_tip().index, history.get_head().hash), path
+        )
         assign_ledger_owner(history, file.group, file.name, to_pbft_replica_id(file.me))
     ensure_ledger_owner(history, file.group, file.name, path)

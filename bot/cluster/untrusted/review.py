@@ -26,7 +26,7 @@ from bot.record.payload import Decided, Parked, Payload, Received
 from bot.replica import Replica
 from bot.vocabulary import DeliveryId, Index, Instant, Term
 from bot.webhooks.endpoint import WebhookEndpoint
-from bot.webhooks.translate import Malformed, Translated, translate
+from bot.webhooks.translate import Malformed, TranslatedDelivery, translate
 
 MAX_CONCURRENT_CHECKS_PER_ORIGIN = 64
 """How many decisions of one origin are checked at the same time.
@@ -146,11 +146,13 @@ class RequestReviewer:
             translated = translate(listed[0], delivery, listed[1], texts)
         except Malformed:
             return ALTERED_REFUSAL
-        if not isinstance(translated, Translated):
+        if not isinstance(translated, TranslatedDelivery):
             return ALTERED_REFUSAL
         if not self._endpoint.admits(translated):
             return "the policy does not list the owner of this webhook"
-        expected = codec.encode(Received(translated.inbound), proposal.key, translated.texts)
+        expected = codec.encode_as_proposal(
+            Received(translated.inbound), proposal.key, translated.texts
+        )
         return None if proposal == expected else ALTERED_REFUSAL
 
     async def _wait_for_delivery(self, delivery: DeliveryId) -> tuple[str, bytes] | None:

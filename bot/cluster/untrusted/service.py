@@ -95,7 +95,9 @@ class PbftService:
         members = {NodeId(number): party for number, party in enumerate(file.members)}
         ids = {party.name: to_pbft_replica_id(node) for node, party in members.items()}
         self.mesh = Mesh(file.group, to_pbft_replica_id(file.me), credentials, ids)
-        self.mesh.set_expected_members({party.name: party.address for party in file.members}, ())
+        self.mesh.update_connections_and_revocations(
+            {party.name: party.address for party in file.members}, ()
+        )
         keys = Ed25519Keys(file.key, {node: party.public_key for node, party in members.items()})
         committee = Committee(file.group, len(members) - 1, file.me, keys)
         self.engine = PbftEngine(history, committee, self.mesh, now, timeouts.pace)

@@ -25,9 +25,9 @@ from bot.consensus.pbft.storage import (
     Done,
     Hard,
     OutgoingMessage,
+    PbftReady,
     PbftStorage,
     Promise,
-    Ready,
     RecordKind,
 )
 from bot.consensus.quorum import NodeId
@@ -106,7 +106,7 @@ class PbftMember:
         """The tick of the primary's last heartbeat, and the last executed sequence number when its view began."""
         self.dropped: Counter[str] = Counter()
         """Counts the received messages that no honest member sends, by what is wrong with them."""
-        self.output = Ready()
+        self.output = PbftReady()
         """What the driver must send, write and check next."""
         self._restore_from_storage()
 

@@ -1,4 +1,4 @@
-"""The interface of a PBFT member for its driver: messages, ticks and requests go in, and a ``Ready`` comes out.
+"""The interface of a PBFT member for its driver: messages, ticks and requests go in, and a ``PbftReady`` comes out.
 
 A request goes through the modules ``approving``, ``ordering`` and ``executing``. ``views`` replaces the
 primary, and ``repair`` makes up for lost messages. No message from outside can raise an error, unless more
@@ -28,18 +28,18 @@ from bot.consensus.pbft.messages import (
     decode,
 )
 from bot.consensus.pbft.options import Options
-from bot.consensus.pbft.storage import PbftStorage, Ready
+from bot.consensus.pbft.storage import PbftReady, PbftStorage
 from bot.consensus.quorum import NodeId
 
 MAX_DEFERRED_MESSAGES, MAX_DEFERRED_MESSAGE_BYTES = 256, 16_384
 """How many messages may wait for the next tick, and how large each of them may be."""
-_EMPTY_READY = Ready()
+_EMPTY_READY = PbftReady()
 
 
 class PbftNode:
     """The PBFT state machine of one member.
 
-    Set ``member.clock`` before each call. Carry out each ``Ready`` before asking for the next.
+    Set ``member.clock`` before each call. Carry out each ``PbftReady`` before asking for the next.
     """
 
     def __init__(self, committee: Committee, storage: PbftStorage, options: Options) -> None:
@@ -63,7 +63,7 @@ class PbftNode:
         approving.withdraw_request(self.member, digest)
 
     def record_check_result(self, digest: Digest, refusal: str | None) -> None:
-        """Take the result of one of the checks in ``Ready.checks``. A ``refusal`` of None approves the request."""
+        """Take the result of one of the checks in ``PbftReady.checks``. A ``refusal`` of None approves the request."""
         approving.record_check_result(self.member, digest, refusal)
 
     def request_view_change(self) -> None:
@@ -110,13 +110,13 @@ class PbftNode:
     def take_startable_checks(self) -> list[tuple[Digest, Request]]:
         """Remove and return the checks that can start before the next write.
 
-        The result of a quick check is then sent with the next ``Ready``.
+        The result of a quick check is then sent with the next ``PbftReady``.
         """
         output = self.member.output
         checks, output.checks = ([], output.checks) if output.executed else (output.checks, [])
         return checks
 
-    def take_ready(self) -> Ready | None:
+    def take_ready(self) -> PbftReady | None:
         """Return everything that the driver must do now, or None if there is nothing.
 
         All that arrived since the last call shares the same batches, signatures and sync.
@@ -127,7 +127,7 @@ class PbftNode:
         approving.flush_requests(member)
         if member.output == _EMPTY_READY:
             return None
-        ready, member.output = member.output, Ready()
+        ready, member.output = member.output, PbftReady()
         return ready
 
     def _send_heartbeat(self, *, stalled: bool) -> None:

@@ -83,7 +83,7 @@ OutgoingMessage = tuple[NodeId | None, Message]
 
 
 @dataclass(slots=True)
-class Ready:
+class PbftReady:
     """The work that the driver must carry out for a PBFT member.
 
     First it sends ``early``, then it writes ``records`` and ``executed`` in one step, and then it does the

@@ -7,13 +7,13 @@ from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import RequestVote, RequestVoteResponse
 from bot.consensus.raft.progress import ReplicationState
-from bot.consensus.raft.roles import Role, RoleChangeReason
+from bot.consensus.raft.roles import RaftRole, RoleChangeReason
 from bot.vocabulary import Term
 
 
 def start_election(member: RaftMember) -> None:
     """Start an election, unless this member leads, may not lead, or does not know yet who votes (§4.1)."""
-    if member.role is Role.LEADER or not _can_campaign(member):
+    if member.role is RaftRole.LEADER or not _can_campaign(member):
         return
     member.change_role(RoleChangeReason.TIMEOUT)
     member.reset_for_term(member.term)
@@ -70,10 +70,14 @@ def adopt_sender_commit_index(
     change (§4.1).
     """
     log, commit = member.log, message.commit
-    if member.role is Role.LEADER or commit.index <= log.committed or not log.has_position(commit):
+    if (
+        member.role is RaftRole.LEADER
+        or commit.index <= log.committed
+        or not log.has_position(commit)
+    ):
         return
     log.commit_to(commit.index)
-    if member.role is not Role.FOLLOWER and _has_unapplied_membership_change(member):
+    if member.role is not RaftRole.FOLLOWER and _has_unapplied_membership_change(member):
         member.become_follower(RoleChangeReason.CHANGED, member.term, None)
 
 
@@ -84,7 +88,7 @@ def handle_vote_response(member: RaftMember, message: RequestVoteResponse) -> No
     """
     member.votes.setdefault(message.source, message.granted)
     match member.configuration.voters.tally_votes(member.votes):
-        case VoteResult.WON if member.role is Role.PRE_CANDIDATE:
+        case VoteResult.WON if member.role is RaftRole.PRE_CANDIDATE:
             member.change_role(RoleChangeReason.PRE_WON)
             _start_campaign(member)
         case VoteResult.WON:

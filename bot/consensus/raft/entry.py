@@ -93,7 +93,7 @@ class HardState:
 
 
 @dataclass(frozen=True, slots=True)
-class Session:
+class ProposerSession:
     """The proposals of one incarnation of a member that are in the log and may be sent again."""
 
     incarnation: int = 0
@@ -103,10 +103,10 @@ class Session:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class RaftSnapshot:
     """The state as of the position ``last``, which replaces the entries up to it (§5). It includes who votes."""
 
     last: Position = Position(Index(0), Term(0))
     configuration: Configuration = Configuration()
-    sessions: Mapping[NodeId, Session] = field(default_factory=dict)
+    sessions: Mapping[NodeId, ProposerSession] = field(default_factory=dict)
     data: bytes = b""

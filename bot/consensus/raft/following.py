@@ -1,6 +1,6 @@
 """What a follower does: it copies the leader's log (§3.5), and installs the leader's snapshot (§5)."""
 
-from bot.consensus.raft.entry import Position, Snapshot
+from bot.consensus.raft.entry import Position, RaftSnapshot
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
     NO_TERM,
@@ -12,7 +12,7 @@ from bot.consensus.raft.messages import (
     InstallSnapshot,
     TransferLeadership,
 )
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index
 
 
@@ -25,7 +25,13 @@ def record_leader_contact(
 
 
 def handle_append_entries(member: RaftMember, message: AppendEntries) -> None:
-    """Append the leader's entries if the log has ``previous``, or else answer with a position that may match (§3.5)."""
+    """Append the leader's entries if they continue this member's log, and answer the leader (§3.5).
+
+    If ``message.previous`` is below the commit index, nothing is appended, and the answer names the commit
+    index. Otherwise, if the log has ``message.previous``, the new entries are appended and the commit index
+    follows the leader's, up to the last entry of the message. If the log lacks it, the answer is a rejection
+    with a position that may match.
+    """
     log, me, leader, term = member.log, member.me, message.source, member.term
     previous = message.previous
     if previous.index < log.committed:
@@ -70,11 +76,11 @@ def forget_leader(member: RaftMember) -> None:
 
     Nothing happens if leases are in use.
     """
-    if member.role is Role.FOLLOWER and not member.options.lease_reads:
+    if member.role is RaftRole.FOLLOWER and not member.options.lease_reads:
         member.leader = None
 
 
-def _commit_or_require_snapshot(member: RaftMember, snapshot: Snapshot) -> bool:
+def _commit_or_require_snapshot(member: RaftMember, snapshot: RaftSnapshot) -> bool:
     """Return whether ``snapshot`` must be installed.
 
     If the log already has everything in the snapshot, its last position is just committed, and the result is

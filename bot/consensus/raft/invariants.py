@@ -6,7 +6,7 @@ The simulation checks the invariants between members.
 from collections.abc import Callable
 
 from bot.consensus.raft.member import RaftMember
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.errors import BrokenInvariant
 
 INVARIANTS: dict[str, Callable[[RaftMember], bool]] = {
@@ -17,26 +17,26 @@ INVARIANTS: dict[str, Callable[[RaftMember], bool]] = {
         member.term >= member.log.require_term(member.log.last_index)
     ),
     "leads ⇔ knows itself as the leader": lambda member: (
-        (member.role is Role.LEADER) == (member.leader == member.me)
+        (member.role is RaftRole.LEADER) == (member.leader == member.me)
     ),
     "a leader voted for itself": lambda member: (
-        member.role is not Role.LEADER or member.vote == member.me
+        member.role is not RaftRole.LEADER or member.vote == member.me
     ),
     "who asks for votes knows no leader": lambda member: (
-        member.leader is None or member.role in (Role.FOLLOWER, Role.LEADER)
+        member.leader is None or member.role in (RaftRole.FOLLOWER, RaftRole.LEADER)
     ),
     "progress is kept of exactly the members": lambda member: (
         member.progress.keys() == member.configuration.members
     ),
     "match < next ≤ last + 1 of each follower": lambda member: (
-        member.role is not Role.LEADER
+        member.role is not RaftRole.LEADER
         or all(
             progress.match < progress.next <= member.log.last_index + 1
             for progress in member.progress.values()
         )
     ),
     "only a leader has a successor": lambda member: (
-        member.successor is None or member.role is Role.LEADER
+        member.successor is None or member.role is RaftRole.LEADER
     ),
     "the randomized election timeout lies between one and two timeouts": lambda member: (
         member.options.election_ticks <= member.election_timeout < 2 * member.options.election_ticks

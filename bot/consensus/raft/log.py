@@ -3,7 +3,7 @@
 The log must never cut committed entries, nor return uncommitted ones to be applied.
 """
 
-from bot.consensus.raft.entry import Entry, Position, Snapshot
+from bot.consensus.raft.entry import Entry, Position, RaftSnapshot
 from bot.consensus.raft.storage import RaftStorage, limit_entries_by_size
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
@@ -23,7 +23,7 @@ class RaftLog:
         self.committed = committed  # never decreases
         self.applied = storage.read_snapshot().last.index  # never decreases
         self.applying = self.applied  # the last entry that was handed out to be applied
-        self.pending_snapshot: Snapshot | None = None  # received, and not on disk yet
+        self.pending_snapshot: RaftSnapshot | None = None  # received, and not on disk yet
         self._tail: list[Entry] = []  # not known to be on disk
         self._tail_start = Index(storage.get_last_index() + 1)  # index of the tail's first entry
         self._first_unwritten = self._tail_start  # everything before it is on disk or being written
@@ -39,7 +39,7 @@ class RaftLog:
         return Index(self._tail_start + len(self._tail) - 1)
 
     @property
-    def newest_snapshot(self) -> Snapshot:
+    def newest_snapshot(self) -> RaftSnapshot:
         return self.pending_snapshot or self._storage.read_snapshot()
 
     @property
@@ -145,7 +145,7 @@ class RaftLog:
             )
         self.committed = max(self.committed, index)
 
-    def restore(self, snapshot: Snapshot) -> None:
+    def restore(self, snapshot: RaftSnapshot) -> None:
         """Replace the whole log by ``snapshot``."""
         self.committed = snapshot.last.index
         self.pending_snapshot = snapshot
@@ -167,7 +167,7 @@ class RaftLog:
         """Record that all entries so far were handed out to be written."""
         self._first_unwritten = Index(self.last_index + 1)
 
-    def mark_written(self, last: Position | None, snapshot: Snapshot | None) -> None:
+    def mark_written(self, last: Position | None, snapshot: RaftSnapshot | None) -> None:
         """Record that ``snapshot`` and all entries up to ``last`` are on disk.
 
         Entries that were replaced meanwhile stay in the tail, since their term differs.

@@ -1,15 +1,15 @@
 """Holds the whole state of one Raft member (Figure 3.1), its outgoing messages, and its changes of role."""
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.entry import Entry, EntryContent, HardState, Position, Snapshot
+from bot.consensus.raft.entry import Entry, EntryContent, HardState, Position, RaftSnapshot
 from bot.consensus.raft.log import RaftLog
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import DurableResponse, RaftMessage
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.pending_reads import PendingReads
 from bot.consensus.raft.progress import FollowerProgress, reconcile_progress
-from bot.consensus.raft.ready import Dropped, ReadReady
-from bot.consensus.raft.roles import Role, RoleChangeReason, get_next_role
+from bot.consensus.raft.ready import ProposalsDropped, ReadReady
+from bot.consensus.raft.roles import RaftRole, RoleChangeReason, get_next_role
 from bot.consensus.raft.sessions import SessionTable
 from bot.consensus.raft.storage import RaftStorage
 from bot.vocabulary import Index, Term
@@ -28,7 +28,7 @@ class RaftMember:
         self.term: Term = hard_state.term  # never decreases; ≥ the term of every entry
         self.vote: NodeId | None = hard_state.vote  # changes at most once within a term
         self.log = RaftLog(storage, max(hard_state.commit, snapshot.last.index))
-        self.role = Role.FOLLOWER
+        self.role = RaftRole.FOLLOWER
         self.leader: NodeId | None = None  # role is LEADER ⇔ leader = me
         self.configuration: Configuration = snapshot.configuration  # as of log.applied
         self.progress: dict[NodeId, FollowerProgress] = {}  # of exactly the configuration's members
@@ -53,7 +53,7 @@ class RaftMember:
         self.late_messages: list[
             RaftMessage
         ] = []  # sent once the disk is done; includes messages to itself
-        self.responses: list[ReadReady | Dropped] = []
+        self.responses: list[ReadReady | ProposalsDropped] = []
         self._random_state = seed
         self.adopt_configuration(self.configuration)
         self.reset_for_term(self.term)
@@ -92,7 +92,7 @@ class RaftMember:
 
     def drop_proposals(self, contents: tuple[EntryContent, ...], reason: str) -> None:
         """Tell the caller that ``contents`` did not reach the log."""
-        self.responses.append(Dropped(contents, reason))
+        self.responses.append(ProposalsDropped(contents, reason))
 
     def change_role(self, reason: RoleChangeReason) -> None:
         """Take the role that follows for ``reason``. Raises ``BrokenInvariant`` if there is no such transition."""
@@ -135,7 +135,7 @@ class RaftMember:
         self.sessions.forget_truncated(self.log.append(entries))
         self.sessions.record_appended(entries)
 
-    def restore_snapshot(self, snapshot: Snapshot) -> None:
+    def restore_snapshot(self, snapshot: RaftSnapshot) -> None:
         self.log.restore(snapshot)
         self.sessions = SessionTable(snapshot.sessions, ())
         self.adopt_configuration(snapshot.configuration)

@@ -9,7 +9,7 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import assert_never
 
-from bot.consensus.quorum import JointMajority, Majority, NodeId, format_node_ids
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId, format_node_ids
 from bot.consensus.sent import Sent
 from bot.errors import UserMistake
 from bot.frozen import dataclass
@@ -33,7 +33,7 @@ class Change:
     node: NodeId
 
 
-class Transition(StrEnum):
+class JointTransition(StrEnum):
     """Says whether a membership change uses a joint configuration, and how that configuration is left."""
 
     AUTO = "auto"
@@ -49,17 +49,17 @@ class MembershipChange(Sent):
     """The content of a log entry that changes the members. Without changes, it ends a joint configuration."""
 
     changes: tuple[Change, ...] = ()
-    transition: Transition = Transition.AUTO
+    transition: JointTransition = JointTransition.AUTO
 
     @property
     def leaves_joint(self) -> bool:
         """Whether this change ends a joint configuration."""
-        return not self.changes and self.transition is Transition.AUTO
+        return not self.changes and self.transition is JointTransition.AUTO
 
     @property
     def enters_joint(self) -> bool:
         """Whether this change begins a joint configuration."""
-        return self.transition is not Transition.AUTO or len(self.changes) > 1
+        return self.transition is not JointTransition.AUTO or len(self.changes) > 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +135,7 @@ class Configuration:
         return " ".join([*parts, "autoleave"] if self.auto_leave else parts)
 
 
-EXPLICIT = Transition.EXPLICIT
+EXPLICIT = JointTransition.EXPLICIT
 
 
 def _apply_node_changes(before: Configuration, changes: Iterable[Change]) -> Configuration:
@@ -168,5 +168,5 @@ def _apply_node_change(before: Configuration, change: Change) -> Configuration:
             return before
         case _:
             assert_never(change.kind)
-    joint = JointMajority(Majority(incoming), Majority(outgoing))
+    joint = JointMajority(MajorityQuorum(incoming), MajorityQuorum(outgoing))
     return replace(before, voters=joint, learners=learners, learners_next=learners_next)

@@ -9,7 +9,7 @@ from bot.consensus.quorum import NodeId, VoteResult
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Change, ChangeKind, Configuration, MembershipChange
 from bot.consensus.raft.progress import ReplicationState
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 
 NodeSet = frozenset[NodeId]
 MAX_LAG_ENTRIES = 1_024
@@ -28,7 +28,7 @@ def plan_next_step(
         or member.last_membership_change > member.log.applied
         or configuration.is_joint
     )
-    if member.role is not Role.LEADER or busy or not wanted:
+    if member.role is not RaftRole.LEADER or busy or not wanted:
         return None
     healthy = _find_healthy_nodes(member, connected)
     if not _has_quorum(configuration, healthy):

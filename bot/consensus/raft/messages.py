@@ -1,7 +1,7 @@
 """The messages between Raft members. Each contains the term of its sender."""
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.entry import Command, Entry, Position, Snapshot
+from bot.consensus.raft.entry import Command, Entry, Position, RaftSnapshot
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.sent import Sent
 from bot.frozen import dataclass
@@ -91,7 +91,7 @@ class HeartbeatResponse(Message):
 
 @dataclass(frozen=True, slots=True)
 class InstallSnapshot(Message):
-    snapshot: Snapshot
+    snapshot: RaftSnapshot
 
 
 @dataclass(frozen=True, slots=True)

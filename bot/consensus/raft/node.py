@@ -1,11 +1,11 @@
 """The interface of the Raft protocol: messages, ticks and proposals go in, and ``take_ready`` returns what to do.
 
-Use it from one thread only. Call ``advance`` only after everything in the ``Ready`` is done, in order.
+Use it from one thread only. Call ``advance`` only after everything in the ``RaftReady`` is done, in order.
 """
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import election, following, leading, reconfiguring
-from bot.consensus.raft.entry import Command, Position, Snapshot
+from bot.consensus.raft.entry import Command, Position, RaftSnapshot
 from bot.consensus.raft.invariants import check_invariants
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
@@ -18,8 +18,8 @@ from bot.consensus.raft.messages import (
     TransferLeadership,
 )
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.ready import PersistRequest, Ready, SoftState
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.ready import PersistRequest, RaftReady, SoftState
+from bot.consensus.raft.roles import RaftRole
 from bot.consensus.raft.step import handle_message
 from bot.consensus.raft.storage import RaftStorage
 from bot.errors import BrokenInvariant
@@ -35,7 +35,7 @@ class RaftNode:
         self.member = RaftMember(me, storage, options, seed)
         self._last_hard_state = self.member.hard_state
         self._last_soft_state = self._get_soft_state()
-        self._ready_in_progress: Ready | None = None
+        self._ready_in_progress: RaftReady | None = None
         self._messages_to_self: list[RaftMessage] = []
 
     def step(self, message: RaftMessage) -> None:
@@ -47,7 +47,7 @@ class RaftNode:
         """Advance time by one tick, which may start an election or send heartbeats (§3.4)."""
         member, options = self.member, self.member.options
         member.election_elapsed += 1
-        if member.role is not Role.LEADER:
+        if member.role is not RaftRole.LEADER:
             if member.is_promotable and member.election_elapsed >= member.election_timeout:
                 member.election_elapsed = 0
                 election.start_election(member)
@@ -56,7 +56,9 @@ class RaftNode:
         check_invariants(member)
 
     def propose(self, *contents: Command | MembershipChange) -> None:
-        """Propose entries, to be appended next to each other. If this try fails, a ``Dropped`` response follows."""
+        """Propose entries, to be appended next to each other. If this try fails, a ``ProposalsDropped``
+        response follows.
+        """
         limit = self.member.options.entry_size
         for content in contents:
             if isinstance(content, Command) and len(content.data) > limit:
@@ -99,19 +101,19 @@ class RaftNode:
 
     def report_unreachable(self, peer: NodeId) -> None:
         """Tell the protocol that a message to ``peer`` did not arrive."""
-        if self.member.role is Role.LEADER:
+        if self.member.role is RaftRole.LEADER:
             leading.handle_unreachable_follower(self.member, peer)
 
     def report_snapshot_status(self, peer: NodeId, *, arrived: bool) -> None:
         """Tell the protocol whether the snapshot for ``peer`` has arrived."""
-        if self.member.role is Role.LEADER:
+        if self.member.role is RaftRole.LEADER:
             leading.handle_snapshot_status(self.member, peer, arrived=arrived)
 
-    def create_snapshot(self, data: bytes) -> Snapshot:
+    def create_snapshot(self, data: bytes) -> RaftSnapshot:
         """Return a snapshot of everything that is applied so far. ``data`` is the state that was made from it."""
         member = self.member
         last = member.get_position(member.log.applied)
-        return Snapshot(last, member.configuration, member.sessions.applied_sessions, data)
+        return RaftSnapshot(last, member.configuration, member.sessions.applied_sessions, data)
 
     @property
     def has_ready(self) -> bool:
@@ -128,7 +130,7 @@ class RaftNode:
             or self._get_soft_state() != self._last_soft_state
         )
 
-    def take_ready(self) -> Ready:
+    def take_ready(self) -> RaftReady:
         """Return what the caller must send, write and apply next. Call it again only after ``advance``."""
         if self._ready_in_progress is not None:
             raise BrokenInvariant("the last ready is not done yet")
@@ -149,7 +151,7 @@ class RaftNode:
         self._messages_to_self = [
             message for message in member.late_messages if message.target == member.me
         ]
-        ready = Ready(
+        ready = RaftReady(
             outlook=soft_state if soft_state != self._last_soft_state else None,
             early=tuple(member.early_messages),
             persist=persist,
@@ -169,7 +171,7 @@ class RaftNode:
         return ready
 
     def advance(self) -> None:
-        """Tell the protocol that everything in the last ``Ready`` is done, including the write to disk."""
+        """Tell the protocol that everything in the last ``RaftReady`` is done, including the write to disk."""
         ready, self._ready_in_progress = self._ready_in_progress, None
         if ready is None:
             raise BrokenInvariant("nothing was handed out")
@@ -200,7 +202,7 @@ class RaftNode:
                 leading.check_quorum(member)
             member.successor = None
             reconfiguring.leave_joint_if_due(member)
-        if member.role is Role.LEADER and member.heartbeat_elapsed >= options.heartbeat_ticks:
+        if member.role is RaftRole.LEADER and member.heartbeat_elapsed >= options.heartbeat_ticks:
             member.heartbeat_elapsed = 0
             leading.send_heartbeats(member)
 

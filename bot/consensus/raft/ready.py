@@ -1,9 +1,9 @@
 """Describes what the caller must do for the Raft protocol, in the order in which it must be done."""
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.entry import Entry, EntryContent, HardState, Snapshot
+from bot.consensus.raft.entry import Entry, EntryContent, HardState, RaftSnapshot
 from bot.consensus.raft.messages import RaftMessage, ReadId
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.frozen import dataclass, field
 from bot.vocabulary import Index
 
@@ -14,7 +14,7 @@ class PersistRequest:
 
     hard: HardState | None = None
     """The new term, vote and commit index, if they have changed."""
-    snapshot: Snapshot | None = None
+    snapshot: RaftSnapshot | None = None
     """A snapshot that replaces the log."""
     entries: tuple[Entry, ...] = ()
     """Entries that replace the stored ones from their first index on."""
@@ -30,7 +30,7 @@ class SoftState:
     """The member's own role, and the leader as far as this member knows."""
 
     leader: NodeId | None
-    role: Role
+    role: RaftRole
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class ReadReady:
 
 
 @dataclass(frozen=True, slots=True)
-class Dropped:
+class ProposalsDropped:
     """The response that proposals did not reach the log in this try, and should be tried again.
 
     Either no leader is known, or the leader accepts nothing at the moment.
@@ -56,7 +56,7 @@ class Dropped:
 
 
 @dataclass(frozen=True, slots=True)
-class Ready:
+class RaftReady:
     """The work that the caller must carry out for a Raft member.
 
     In this order, the caller sends ``early``, writes ``persist``, sends ``late``, applies ``apply`` and
@@ -72,4 +72,4 @@ class Ready:
     """Messages that must not be sent before the write is done."""
     apply: tuple[Entry, ...] = ()
     """Committed entries to apply. Their effects must not be visible before the write is done."""
-    respond: tuple[ReadReady | Dropped, ...] = ()
+    respond: tuple[ReadReady | ProposalsDropped, ...] = ()

@@ -10,13 +10,13 @@ from bot.consensus.raft.leading import (
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import NO_TERM, Forward
-from bot.consensus.raft.roles import Role, RoleChangeReason
+from bot.consensus.raft.roles import RaftRole, RoleChangeReason
 
 
 def change_membership(member: RaftMember, change: MembershipChange) -> None:
     """Apply a membership change. A leader that is not a voter any more steps down (§4.2.2)."""
     member.adopt_configuration(member.configuration.apply_change(change))
-    if member.role is not Role.LEADER:
+    if member.role is not RaftRole.LEADER:
         return
     own_progress = member.progress.get(member.me)
     if own_progress is None or own_progress.learner:
@@ -51,5 +51,5 @@ def leave_joint_if_due(member: RaftMember) -> None:
     Nothing happens if the configuration must be left on request (§4.3).
     """
     is_due = member.configuration.auto_leave and member.last_membership_change <= member.log.applied
-    if is_due and member.role is Role.LEADER and member.successor is None:
+    if is_due and member.role is RaftRole.LEADER and member.successor is None:
         handle_proposals(member, Forward(member.me, member.me, NO_TERM, (MembershipChange(),)))

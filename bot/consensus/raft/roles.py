@@ -5,7 +5,7 @@ from enum import StrEnum
 from bot.errors import BrokenInvariant
 
 
-class Role(StrEnum):
+class RaftRole(StrEnum):
     FOLLOWER = "follower"
     PRE_CANDIDATE = "pre-candidate"
     CANDIDATE = "candidate"
@@ -27,29 +27,29 @@ class RoleChangeReason(StrEnum):
     CHANGED = "membership has changed"
 
 
-ROLE_TRANSITIONS: dict[tuple[Role, RoleChangeReason], Role] = {
-    (Role.FOLLOWER, RoleChangeReason.TIMEOUT): Role.PRE_CANDIDATE,
-    (Role.FOLLOWER, RoleChangeReason.ASKED): Role.CANDIDATE,
-    (Role.FOLLOWER, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, RoleChangeReason.TIMEOUT): Role.PRE_CANDIDATE,
-    (Role.PRE_CANDIDATE, RoleChangeReason.PRE_WON): Role.CANDIDATE,
-    (Role.PRE_CANDIDATE, RoleChangeReason.LOST): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, RoleChangeReason.LEADER_SEEN): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, RoleChangeReason.CHANGED): Role.FOLLOWER,
-    (Role.CANDIDATE, RoleChangeReason.TIMEOUT): Role.PRE_CANDIDATE,
-    (Role.CANDIDATE, RoleChangeReason.WON): Role.LEADER,
-    (Role.CANDIDATE, RoleChangeReason.LOST): Role.FOLLOWER,
-    (Role.CANDIDATE, RoleChangeReason.LEADER_SEEN): Role.FOLLOWER,
-    (Role.CANDIDATE, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
-    (Role.CANDIDATE, RoleChangeReason.CHANGED): Role.FOLLOWER,
-    (Role.LEADER, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
-    (Role.LEADER, RoleChangeReason.NO_QUORUM): Role.FOLLOWER,
-    (Role.LEADER, RoleChangeReason.REMOVED): Role.FOLLOWER,
+ROLE_TRANSITIONS: dict[tuple[RaftRole, RoleChangeReason], RaftRole] = {
+    (RaftRole.FOLLOWER, RoleChangeReason.TIMEOUT): RaftRole.PRE_CANDIDATE,
+    (RaftRole.FOLLOWER, RoleChangeReason.ASKED): RaftRole.CANDIDATE,
+    (RaftRole.FOLLOWER, RoleChangeReason.NEWER_TERM): RaftRole.FOLLOWER,
+    (RaftRole.PRE_CANDIDATE, RoleChangeReason.TIMEOUT): RaftRole.PRE_CANDIDATE,
+    (RaftRole.PRE_CANDIDATE, RoleChangeReason.PRE_WON): RaftRole.CANDIDATE,
+    (RaftRole.PRE_CANDIDATE, RoleChangeReason.LOST): RaftRole.FOLLOWER,
+    (RaftRole.PRE_CANDIDATE, RoleChangeReason.LEADER_SEEN): RaftRole.FOLLOWER,
+    (RaftRole.PRE_CANDIDATE, RoleChangeReason.NEWER_TERM): RaftRole.FOLLOWER,
+    (RaftRole.PRE_CANDIDATE, RoleChangeReason.CHANGED): RaftRole.FOLLOWER,
+    (RaftRole.CANDIDATE, RoleChangeReason.TIMEOUT): RaftRole.PRE_CANDIDATE,
+    (RaftRole.CANDIDATE, RoleChangeReason.WON): RaftRole.LEADER,
+    (RaftRole.CANDIDATE, RoleChangeReason.LOST): RaftRole.FOLLOWER,
+    (RaftRole.CANDIDATE, RoleChangeReason.LEADER_SEEN): RaftRole.FOLLOWER,
+    (RaftRole.CANDIDATE, RoleChangeReason.NEWER_TERM): RaftRole.FOLLOWER,
+    (RaftRole.CANDIDATE, RoleChangeReason.CHANGED): RaftRole.FOLLOWER,
+    (RaftRole.LEADER, RoleChangeReason.NEWER_TERM): RaftRole.FOLLOWER,
+    (RaftRole.LEADER, RoleChangeReason.NO_QUORUM): RaftRole.FOLLOWER,
+    (RaftRole.LEADER, RoleChangeReason.REMOVED): RaftRole.FOLLOWER,
 }
 
 
-def get_next_role(role: Role, reason: RoleChangeReason) -> Role:
+def get_next_role(role: RaftRole, reason: RoleChangeReason) -> RaftRole:
     """Return the role that follows ``role`` for ``reason``.
 
     Raises ``BrokenInvariant`` for a transition that is not in the table.

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.entry import Command, CommandId, Entry, Session
+from bot.consensus.raft.entry import Command, CommandId, Entry, ProposerSession
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index
 
@@ -24,14 +24,14 @@ class StaleCommand:
 
 @dataclass(slots=True)
 class _MutableSession:
-    """A mutable ``Session``. Copying a session for each proposal would cost more than everything else here."""
+    """A mutable ``ProposerSession``. Copying a session for each proposal would cost more than everything else here."""
 
     incarnation: int = 0
     settled: int = 0
     placed: dict[int, Index] = field(default_factory=dict)
 
     @classmethod
-    def from_session(cls, session: Session) -> "_MutableSession":
+    def from_session(cls, session: ProposerSession) -> "_MutableSession":
         return cls(session.incarnation, session.settled, dict(session.placed))
 
     def add(self, command: Command, index: Index) -> None:
@@ -54,7 +54,7 @@ class _MutableSession:
 class SessionTable:
     """Knows the log index of every proposal that may be sent again."""
 
-    def __init__(self, applied: Mapping[NodeId, Session], tail: Iterable[Entry]) -> None:
+    def __init__(self, applied: Mapping[NodeId, ProposerSession], tail: Iterable[Entry]) -> None:
         """Start from the ``applied`` sessions of a snapshot, and the ``tail`` of all entries after it that
         are not applied.
         """
@@ -65,10 +65,10 @@ class SessionTable:
         self.record_appended(tail)
 
     @property
-    def applied_sessions(self) -> dict[NodeId, Session]:
+    def applied_sessions(self) -> dict[NodeId, ProposerSession]:
         """A copy of the sessions as of the applied entries, by origin."""
         return {
-            origin: Session(session.incarnation, session.settled, dict(session.placed))
+            origin: ProposerSession(session.incarnation, session.settled, dict(session.placed))
             for origin, session in self._applied.items()
         }
 

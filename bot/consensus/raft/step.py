@@ -25,7 +25,7 @@ from bot.consensus.raft.messages import (
     TimeoutNow,
     TransferLeadership,
 )
-from bot.consensus.raft.roles import Role, RoleChangeReason
+from bot.consensus.raft.roles import RaftRole, RoleChangeReason
 from bot.errors import BrokenInvariant
 
 
@@ -43,35 +43,35 @@ def handle_message(member: RaftMember, message: RaftMessage) -> None:
         case _, RequestVote():
             election.handle_vote_request(member, message)
         # "If votes received from majority of servers: become leader" (Fig. 3.1, Candidates)
-        case ((Role.PRE_CANDIDATE | Role.CANDIDATE), RequestVoteResponse(pre=pre)):
-            if pre == (member.role is Role.PRE_CANDIDATE):
+        case ((RaftRole.PRE_CANDIDATE | RaftRole.CANDIDATE), RequestVoteResponse(pre=pre)):
+            if pre == (member.role is RaftRole.PRE_CANDIDATE):
                 election.handle_vote_response(member, message)
         # "If AppendEntries RPC received from new leader: convert to follower" (Fig. 3.1, Candidates)
         case (
-            (Role.PRE_CANDIDATE | Role.CANDIDATE),
+            (RaftRole.PRE_CANDIDATE | RaftRole.CANDIDATE),
             (AppendEntries() | Heartbeat() | InstallSnapshot()),
         ):
             member.become_follower(RoleChangeReason.LEADER_SEEN, message.term, message.source)
             _handle_leader_message(member, message)
         # "Respond to RPCs from candidates and leaders" (Fig. 3.1, Followers)
-        case Role.FOLLOWER, (AppendEntries() | Heartbeat() | InstallSnapshot()):
+        case RaftRole.FOLLOWER, (AppendEntries() | Heartbeat() | InstallSnapshot()):
             following.record_leader_contact(member, message)
             _handle_leader_message(member, message)
         # "If successful: update nextIndex and matchIndex; if fails because of log inconsistency: decrement nextIndex
         # and retry" (Fig. 3.1, Leaders)
-        case Role.LEADER, AppendEntriesResponse():
+        case RaftRole.LEADER, AppendEntriesResponse():
             leading.handle_append_response(member, message)
         # "exchanges a round of heartbeats with a majority" (§6.4 3)
-        case Role.LEADER, HeartbeatResponse():
+        case RaftRole.LEADER, HeartbeatResponse():
             leading.handle_heartbeat_response(member, message)
         # "If command received from client: append entry to local log" (Fig. 3.1, Leaders)
-        case Role.LEADER, Forward():
+        case RaftRole.LEADER, Forward():
             leading.handle_proposals(member, message)
         # a follower passes proposals on to the leader (§6.2); without one it drops them
         case _, Forward():
             following.forward_proposals(member, message)
         # "saves its current commit index in readIndex" (§6.4 2)
-        case Role.LEADER, ReadIndex():
+        case RaftRole.LEADER, ReadIndex():
             reading.handle_read_index(member, message)
         # "followers … issue a request to the leader that just asks for readIndex" (§6.4)
         case _, ReadIndex():
@@ -79,17 +79,17 @@ def handle_message(member: RaftMember, message: RaftMessage) -> None:
         case _, ReadIndexResponse():
             reading.handle_read_index_response(member, message)
         # "prior leader stops accepting new client requests, … brings the target's log up to date" (§3.10 1, 2)
-        case Role.LEADER, TransferLeadership():
+        case RaftRole.LEADER, TransferLeadership():
             leading.start_leadership_transfer(member, message)
-        case Role.FOLLOWER, TransferLeadership():
+        case RaftRole.FOLLOWER, TransferLeadership():
             following.forward_leadership_transfer(member, message)
         # "the target server … starts a new election" (§3.10 3)
-        case Role.FOLLOWER, TimeoutNow():
+        case RaftRole.FOLLOWER, TimeoutNow():
             election.handle_timeout_now(member)
         # Too late: an answer to a role that this member has left, or a request that it cannot pass on.
         case _, (RequestVoteResponse() | AppendEntriesResponse() | HeartbeatResponse()):
             pass
-        case ((Role.PRE_CANDIDATE | Role.CANDIDATE), ReadIndex()):
+        case ((RaftRole.PRE_CANDIDATE | RaftRole.CANDIDATE), ReadIndex()):
             pass
         case _, (TransferLeadership() | TimeoutNow()):
             pass
@@ -111,7 +111,13 @@ def _handle_leader_message(member: RaftMember, message: LeaderMessage) -> None:
 
 
 def _reconcile_term(member: RaftMember, message: RaftMessage) -> bool:
-    """Adopt the term of ``message`` if it is newer, and return whether the message should still be handled (§3.3)."""
+    """Compare the term of ``message`` with the member's, and return whether the message should be handled (§3.3).
+
+    A message from an older term is not handled. A newer term makes the member a follower in that term, with
+    two exceptions that leave its term unchanged. A request for a vote or a pre-vote is ignored during the
+    leader's lease, unless it is part of a leadership transfer (§4.2.3). Any other pre-vote request, and a
+    granted pre-vote, are handled, but concern a term that nobody is in yet (§9.6).
+    """
     if message.term in (NO_TERM, member.term):
         return True
     if message.term < member.term:

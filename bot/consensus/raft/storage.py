@@ -1,8 +1,8 @@
-"""Defines what the Raft protocol reads from its disk. It never writes: the caller does that, as ``Ready`` says."""
+"""Defines what the Raft protocol reads from its disk. It never writes: the caller does that, as ``RaftReady`` says."""
 
 from typing import Protocol
 
-from bot.consensus.raft.entry import Entry, HardState, Snapshot
+from bot.consensus.raft.entry import Entry, HardState, RaftSnapshot
 from bot.vocabulary import Index, Term
 
 
@@ -12,7 +12,7 @@ class RaftStorage(Protocol):
     def read_hard_state(self) -> HardState:
         """Return the term, vote and commit index that were last written."""
 
-    def read_snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> RaftSnapshot:
         """Return the newest snapshot. It is sent to followers that are too far behind."""
 
     def get_first_index(self) -> Index:

@@ -31,9 +31,9 @@ from bot.crews.proposal import (
     MAX_PROPOSED_TITLE_LENGTH,
     MAX_QUOTE_LENGTH,
     FileQuestion,
-    Lookup,
+    LookupKind,
+    LookupQuestion,
     Proposal,
-    Question,
     Revision,
     apply_revision,
 )
@@ -59,17 +59,20 @@ TOKENS_PER_ISSUE = 330
 
 _PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
 _TOOL_ARGUMENTS = {
-    Lookup.REPOSITORIES: {},
-    Lookup.README: {"repository": "Its name."},
-    Lookup.SEARCH: {"words": "A few words."},
-    Lookup.ITEM: {"item": "Such as repository#12."},
-    Lookup.FILES: {"repository": "Its name.", "path": "A folder; empty for the whole repository."},
-    Lookup.CODE: {
+    LookupKind.REPOSITORIES: {},
+    LookupKind.README: {"repository": "Its name."},
+    LookupKind.SEARCH: {"words": "A few words."},
+    LookupKind.ITEM: {"item": "Such as repository#12."},
+    LookupKind.FILES: {
+        "repository": "Its name.",
+        "path": "A folder; empty for the whole repository.",
+    },
+    LookupKind.CODE: {
         "repository": "Its name.",
         "words": "A name or a few words, or several such with | between them.",
         "path": "A folder or a file; empty for the whole repository.",
     },
-    Lookup.FILE: {
+    LookupKind.FILE: {
         "repository": "Its name.",
         "path": "From the root, such as src/cards.py; or src/cards.py:200 to begin at that line.",
     },
@@ -84,7 +87,7 @@ def run_split_steps(
     done: Sequence[Step],
     client: ModelClient,
     on_step: Callable[[Step], None],
-    ask_bot: Callable[[Question], str],
+    ask_bot: Callable[[LookupQuestion], str],
 ) -> None:
     """Take all steps of a split that are due after ``done``, and call ``on_step`` with each.
 
@@ -124,8 +127,8 @@ class _SplitRun:
     done: list[Step]
     client: ModelClient
     stepped: Callable[[Step], None]
-    ask: Callable[[Question], str]
-    looked_up: dict[Question, str] = field(default_factory=dict)
+    ask: Callable[[LookupQuestion], str]
+    looked_up: dict[LookupQuestion, str] = field(default_factory=dict)
     """The answers of tools, by question. A run that resumes an earlier one has none."""
     turn: Lock = field(default_factory=Lock)
     """The lock that lets only one tool call run at a time."""
@@ -139,7 +142,7 @@ class _SplitRun:
     def __post_init__(self) -> None:
         if self.brief.reads_code:
             room = self.client.context // 3  # in code points: about a tenth of the context
-            self.comments = self.ask(Question(Lookup.COMMENTS, str(room)))
+            self.comments = self.ask(LookupQuestion(LookupKind.COMMENTS, str(room)))
         self._fit_brief_to_context()
 
     def run_planner(self) -> None:
@@ -158,7 +161,9 @@ class _SplitRun:
 
         If the bot cannot check the proposal now, it does so after the run.
         """
-        answer = self.ask(Question(Lookup.CHECK, dump_prompt_json(find_last_proposal(self.done))))
+        answer = self.ask(
+            LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_proposal(self.done)))
+        )
         try:
             review = parse_dataclass(Review, answer)
         except MalformedJson:
@@ -173,7 +178,7 @@ class _SplitRun:
         )
         self._record_step(SplitRole.CRITIC, review)
 
-    def answer_tool_call(self, question: Question) -> str:
+    def answer_tool_call(self, question: LookupQuestion) -> str:
         """Return the bot's answer to a tool call as a data block, or an error if the conversation has no room for it.
 
         This takes a lock, since CrewAI calls tools from several threads.
@@ -418,20 +423,20 @@ class _SplitRun:
 
 
 class _Tool(BaseTool):  # type: ignore[misc]
-    _look_up: Callable[[Question], str] = PrivateAttr()
+    _look_up: Callable[[LookupQuestion], str] = PrivateAttr()
 
     def _run(self, **arguments: str) -> str:
         texts = {name: text.encode(errors="replace").decode() for name, text in arguments.items()}
-        lookup = Lookup(self.name)
+        lookup = LookupKind(self.name)
         if lookup in CODE_LOOKUPS:
             file_question = FileQuestion(
                 texts["repository"], texts.get("path", ""), texts.get("words", "")
             )
-            return self._look_up(Question(lookup, dump_prompt_json(file_question)))
-        return self._look_up(Question(lookup, next(iter(texts.values()), "")))
+            return self._look_up(LookupQuestion(lookup, dump_prompt_json(file_question)))
+        return self._look_up(LookupQuestion(lookup, next(iter(texts.values()), "")))
 
 
-def _build_lookup_tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
+def _build_lookup_tool(lookup: LookupKind, look_up: Callable[[LookupQuestion], str]) -> _Tool:
     fields: dict[str, Any] = {
         name: (str, Field("" if name == "path" else ..., description=text))
         for name, text in _TOOL_ARGUMENTS[lookup].items()

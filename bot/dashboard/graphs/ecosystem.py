@@ -93,7 +93,7 @@ class DependencyMap:
 
     def _collect_open_work(self, plan: IssueId) -> set[IssueId]:
         """Return ``plan`` and its open work at any depth."""
-        return {plan, *find_reachable(plan, self._work.find_open_work)}
+        return {plan, *find_reachable(plan, self._work.find_open_child_work_items)}
 
     def _find_enclosing_plans(self, item: IssueId) -> set[IssueId]:
         """Return the nearest open plans whose work includes ``item``."""

@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
-from bot.messaging.events.event import Event, list_event_types, parse_event_types
+from bot.messaging.events.event import FeedEvent, list_event_types, parse_event_types
 from bot.messaging.events.record import EventPosition
 from bot.messaging.events.store import EventStore
 from bot.orchestrator.say.wording import TEXTS
@@ -79,12 +79,12 @@ async def _read_older_events(
     before: EventPosition,
     repos: list[RepoId],
     types: Collection[str],
-) -> list[Event]:
+) -> list[FeedEvent]:
     """Read the visible events before the position ``before``, until there is more than a page of them or none is left.
 
     Stopping earlier would reveal that hidden events were skipped.
     """
-    events: list[Event] = []
+    events: list[FeedEvent] = []
     while len(events) <= EVENTS_PER_PAGE and (
         records := store.read_matching_before(before, repos, types, 2 * EVENTS_PER_PAGE)
     ):
@@ -96,7 +96,7 @@ async def _read_older_events(
     return events
 
 
-def _build_event_row(viewer: Viewer, event: Event) -> PageData:
+def _build_event_row(viewer: Viewer, event: FeedEvent) -> PageData:
     item, other = (
         reference and viewer.describe_item(IssueId(reference.repository_id, reference.number))
         for reference in (event.item, event.other)

@@ -10,7 +10,7 @@ from bot.features.sessions.tools.view import format_note
 from bot.record.session import Note, NoteKind, SessionId
 from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.claims import CLAIMS, Claim
-from bot.state.feature_tables.sessions import SESSIONS, Session, build_task_board
+from bot.state.feature_tables.sessions import SESSIONS, SessionRecord, build_task_board
 from bot.vocabulary import IssueId
 
 MAX_PAD_CHARACTERS = 20_000
@@ -68,7 +68,7 @@ def _build_offer_row(viewer: Viewer, item: IssueId, offer: Offer) -> PageData:
     }
 
 
-def _build_session_row(viewer: Viewer, name: SessionId, session: Session) -> PageData:
+def _build_session_row(viewer: Viewer, name: SessionId, session: SessionRecord) -> PageData:
     return {
         "session": name,
         "item": viewer.describe_item(session.item),

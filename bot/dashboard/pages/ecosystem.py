@@ -3,7 +3,7 @@
 import re
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.filters import Filters, parse_item_reference
+from bot.dashboard.filters import ItemFilters, parse_item_reference
 from bot.dashboard.graphs.ecosystem import DependencyMap
 from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer
 from bot.dashboard.translation import message
@@ -20,7 +20,7 @@ async def show_map(viewer: Viewer, request: Request) -> PageData:
     if repository_name and plan_reference:
         raise UserMistake(message("Choose a plan or a repository, not both."))
     if repository_name:
-        if len(repos := Filters(repository=repository_name).find_repositories(state)) != 1:
+        if len(repos := ItemFilters(repository=repository_name).find_repositories(state)) != 1:
             raise NotFound
         (repo,) = repos
         return await cache.get_or_compute(

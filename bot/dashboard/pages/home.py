@@ -30,7 +30,7 @@ from bot.features.awareness.needs import (
     select_brief_entries,
 )
 from bot.features.awareness.ranking import list_need_signals, list_signals, select_brief_lines
-from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
+from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.orchestrator.say.wording import format_day
@@ -41,15 +41,15 @@ from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_s
 from bot.state.model import State
 from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import HOUR, DraftId, IssueId
-from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
+from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 
 MAX_ROWS_PER_GROUP = 50
 """The most rows that are shown for each kind of need."""
 QUIET_WEEKS = 4
 NEED_GROUPS: dict[str, str] = {
-    Concern.QUESTION: "questions",
-    Concern.NOT_PLANNED: "questions",
-    Concern.DROPPED: "dropped",
+    AwarenessRuleId.QUESTION: "questions",
+    AwarenessRuleId.NOT_PLANNED: "questions",
+    AwarenessRuleId.DROPPED: "dropped",
     Wait.STANDS_BACK: "stands_back",
     Wait.OUT_OF_REACH: "out_of_reach",
     Wait.PAUSED: "profiles",
@@ -164,7 +164,9 @@ def find_open_pulls(plan: PlanPresenter) -> set[IssueId]:
     audience = plan.audience
     planned = {plan.master, *plan.rollup.open}
     solving = {
-        pull for item in planned for pull in audience.work.get_neighbours(item).solving_items
+        pull
+        for item in planned
+        for pull in audience.work.get_neighbours(item).closing_or_implementing_items
     }
     return {
         item for item in planned | solving if audience.is_open(item) and is_pull(item, audience)
@@ -180,7 +182,7 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
     audience = viewer.audience
     state = viewer.audience.state
     known_masters = filter(audience.get_item_state, dict.fromkeys(list_masters_in_order(state)))
-    activities = {master: assess_activity(master, audience.work) for master in known_masters}
+    activities = {master: assess_plan_activity(master, audience.work) for master in known_masters}
     ordered = (PlanPresenter(master, viewer) for master in sort_plans_by_activity(activities))
     plans = {
         plan: _build_plan_summary(plan, activities[plan.master], as_json=as_json)
@@ -304,21 +306,28 @@ def _build_plan_summary(plan: PlanPresenter, activity: PlanActivity, *, as_json:
 
 
 def _assess_plan_risk(
-    plan: PlanPresenter, summary: PageData, all_signals: Sequence[Signal]
+    plan: PlanPresenter, summary: PageData, all_signals: Sequence[AwarenessSignal]
 ) -> PlanRisk | None:
     if not plan.audience.is_open(plan.master):
         return None
     rollup = plan.rollup
     earlier_week = summary["trend"][-1 - QUIET_WEEKS]
-    moving = (item for item in rollup.in_progress if not plan.audience.work.find_open_work(item))
+    moving = (
+        item
+        for item in rollup.in_progress
+        if not plan.audience.work.find_open_child_work_items(item)
+    )
     if (rollup.waits or rollup.on_hold) and not rollup.ready and not any(moving):
         return PlanRisk.STUCK
     if any(
-        signal.rule is Concern.CRITICAL_PATH and signal.evidence[0] == plan.master
+        signal.rule is AwarenessRuleId.CRITICAL_PATH and signal.evidence[0] == plan.master
         for signal in all_signals
     ):
         return PlanRisk.STALLED
-    if any(signal.rule is Concern.SCOPE and signal.item == plan.master for signal in all_signals):
+    if any(
+        signal.rule is AwarenessRuleId.SCOPE and signal.item == plan.master
+        for signal in all_signals
+    ):
         return PlanRisk.GROWING
     open_then = (
         earlier_week["total"] - earlier_week["done"] - summary["tasks"]

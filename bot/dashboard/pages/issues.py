@@ -30,7 +30,7 @@ from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
 from bot.work.reasons import Status
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
 
 
@@ -114,7 +114,9 @@ def _name_author(author: Actor) -> str | None:
 
 async def _needs_approval(viewer: Viewer, item: IssueId, parts: BotParts) -> bool:
     """Tell whether the text of ``item`` needs an approval that the viewer can give. During an outage they cannot."""
-    if not is_workable(item, parts.state) or not await may_start_agents(viewer, item.repo):
+    if not is_open_issue_in_served_repo(item, parts.state) or not await may_start_agents(
+        viewer, item.repo
+    ):
         return False
     try:
         return not await is_text_trusted(await act_as_operator(parts), item)

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 from functools import partial
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.filters import Filters
+from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.pages.home import (
@@ -29,7 +29,7 @@ from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import list_plan_signals
-from bot.features.awareness.signal import BLOCKING_CONCERNS, Signal
+from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
@@ -50,7 +50,7 @@ class _ViewOptions:
     """The options for a plan's page that the URL asks for."""
 
     view: str
-    filters: Filters
+    filters: ItemFilters
     under: IssueId | None
     """The item whose parts the tree shows."""
     page: int
@@ -117,7 +117,7 @@ def _parse_view_options(viewer: Viewer, request: Request) -> _ViewOptions:
     root = viewer.find_item(owner, repo, item_number) if under else None
     return _ViewOptions(
         view,
-        Filters.from_query(request.query),
+        ItemFilters.from_query(request.query),
         root,
         parse_page_number(request, "page", 1),
         request.twin,
@@ -170,7 +170,7 @@ def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | No
     }
 
 
-def _list_signals(plan_signals: list[Signal], plan: PlanPresenter) -> PageData:
+def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> PageData:
     rows = [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]]
     return {"rows": rows, "more": len(plan_signals) - len(rows)}
 
@@ -218,7 +218,7 @@ async def show_work_list(viewer: Viewer, request: Request) -> PageData:
 
     def build_list_data(plan: PlanPresenter, _: str | None) -> PageData:
         items = plan.list_items_with_status(status)[(page - 1) * WORK_ROWS_PER_PAGE :]
-        contents = PlanContents(plan, Filters())
+        contents = PlanContents(plan, ItemFilters())
         return {
             "status": status,
             "page": page,

@@ -7,7 +7,7 @@ from dataclasses import asdict
 from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
-from bot.features.merging.arguments import RequestMerge, Shown
+from bot.features.merging.arguments import RequestMerge, ShownPull
 from bot.features.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.merging.tools.service import (
@@ -97,10 +97,10 @@ async def _handle_merge_form(viewer: Viewer, request: Request) -> None:
             raise UserMistake(outdated.explain(viewer.audience.state.policy.language)) from None
 
 
-def _parse_shown_pulls(field: str) -> tuple[Shown, ...]:
+def _parse_shown_pulls(field: str) -> tuple[ShownPull, ...]:
     """Parse the form field that lists the pull requests, heads and bases that the viewer saw. Raises UserMistake."""
     try:
-        return tuple(Shown(*map(str, row)) for row in json.loads(field))
+        return tuple(ShownPull(*map(str, row)) for row in json.loads(field))
     except (ValueError, TypeError, RecursionError):
         outdated = message("This form is out of date. Go back, reload the page, and try again.")
         raise UserMistake(outdated) from None

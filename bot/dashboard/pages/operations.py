@@ -22,7 +22,7 @@ from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.why.waits import Wait, list_pending_work
-from bot.state.pending import Refusal
+from bot.state.pending import ActionRefusal
 from bot.state.views import WaitingRow, list_parked_causes
 from bot.vocabulary import IssueId
 
@@ -95,7 +95,7 @@ def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any
             "why": row.parked if detailed else "",
         }
 
-    def build_refusal_row(item: IssueId, refused_write: Refusal) -> PageData:
+    def build_refusal_row(item: IssueId, refused_write: ActionRefusal) -> PageData:
         description = refused_write.what if detailed else refused_write.what.partition(" ")[0]
         return {
             "item": viewer.describe_item(item),

@@ -26,7 +26,7 @@ from bot.state.feature_tables.attempts import (
     MICROS_PER_DOLLAR,
     PROFILE_ACCOUNTS,
     AgentAttempt,
-    Booking,
+    AttemptBooking,
     InterventionReason,
     Run,
     Usage,
@@ -36,7 +36,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import IssueId, Permission
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 MAX_RUNNING_ROWS = 100
 
@@ -80,7 +80,7 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> Page
     need = find_intervention_reason(item, state)
     last_attempt = _add_live_usage(run.attempts[-1], parts) if run.attempts else None
     is_running = run.is_running
-    workable = is_workable(item, state)
+    workable = is_open_issue_in_served_repo(item, state)
     total = (
         run.total + Usage(time=last_attempt.time, cost=last_attempt.cost or 0)
         if last_attempt and is_running
@@ -124,7 +124,7 @@ def _add_live_usage(attempt: AgentAttempt, parts: BotParts) -> AgentAttempt:
     return replace(attempt, time=booking.time, cost=booking.cost)
 
 
-def _apply_latest_report(booking: Booking, parts: BotParts) -> Booking:
+def _apply_latest_report(booking: AttemptBooking, parts: BotParts) -> AttemptBooking:
     """Return ``booking`` with the time and cost of the runner's latest report. The log has only some of the reports."""
     report = parts.reports.get(booking.item)
     if report and report.token == booking.token and report.time >= booking.time:
@@ -164,7 +164,7 @@ async def _show_runs(viewer: Viewer, request: Request) -> PageData:
         item
         for item in others
         if (runs[item].need is InterventionReason.STOPPED or find_open_question(item, state))
-        and is_workable(item, state)
+        and is_open_issue_in_served_repo(item, state)
     }
     lists = {
         "running": running_items,

@@ -12,7 +12,7 @@ from itertools import islice
 from urllib.parse import urlencode
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.filters import Filters
+from bot.dashboard.filters import ItemFilters
 from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import ROWS_PER_PAGE, parse_page_number
 from bot.dashboard.titles import TitleCache
@@ -22,7 +22,7 @@ from bot.vocabulary import IssueId, ItemKind, ItemState
 
 
 async def show_search(viewer: Viewer, request: Request) -> PageData:
-    filters = Filters.from_query(request.query)
+    filters = ItemFilters.from_query(request.query)
     page = parse_page_number(request, "page", 1)
     compute = partial(_build_search_results, filters, page, request.parts.get_shared(TitleCache))
     return await request.parts.get_shared(PageCache).get_or_compute(
@@ -31,7 +31,7 @@ async def show_search(viewer: Viewer, request: Request) -> PageData:
 
 
 def _build_search_results(
-    filters: Filters, page: int, titles: TitleCache, viewer: Viewer
+    filters: ItemFilters, page: int, titles: TitleCache, viewer: Viewer
 ) -> PageData:
     """Build one page of search results. There is no total, since that could need the status of every item."""
     audience = viewer.audience
@@ -56,7 +56,7 @@ def _build_search_results(
 
 
 def _iter_ranked_candidates(
-    filters: Filters, titles: TitleCache, viewer: Viewer
+    filters: ItemFilters, titles: TitleCache, viewer: Viewer
 ) -> Iterator[IssueId]:
     """Yield the items that match all words of the search, in the order of the results.
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
 
-from bot.dashboard.filters import Filters, normalize_for_search
+from bot.dashboard.filters import ItemFilters, normalize_for_search
 from bot.dashboard.page import PageData
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
 from bot.record.fact import PlanEntry
@@ -38,7 +38,9 @@ PlanPart = IssueId | PlanTask
 class PlanContents:
     """The items and tasks that a plan contains at any depth, with the filters that the visitor has chosen."""
 
-    def __init__(self, plan: PlanPresenter, filters: Filters, *, with_texts: bool = True) -> None:
+    def __init__(
+        self, plan: PlanPresenter, filters: ItemFilters, *, with_texts: bool = True
+    ) -> None:
         """Collect the contents of ``plan``. Unless ``with_texts`` is true, tasks have no words."""
         self.plan = plan
         self.filters = filters
@@ -76,7 +78,9 @@ class PlanContents:
             parts += (
                 [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
             )
-        parts += (item for item in self.work.find_work_items(whole) if item in self._open_items)
+        parts += (
+            item for item in self.work.find_child_work_items(whole) if item in self._open_items
+        )
         return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
 
     def get_status(self, part: PlanPart) -> Status | None:
@@ -96,7 +100,7 @@ class PlanContents:
     def get_task_text(self, task: PlanTask) -> str:
         """Return the text of ``task``, with the URLs of items shortened as GitHub shows them."""
         if self._with_texts and task not in self._task_texts:
-            entries = self.progress[task.of].tasks
+            entries = self.progress[task.of].tasks_without_issue
             tasks = (PlanTask(task.of, entry) for entry in entries)
             self._task_texts.update(
                 zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True)

@@ -13,8 +13,8 @@ from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.errors import Outage
 from bot.github.files.comparison import (
     MAX_COMPARISON_FILES,
-    Commit,
-    Comparison,
+    CommitComparison,
+    ComparedCommit,
     PullCommitRange,
     build_comparison_call,
     build_pull_commit_range_call,
@@ -35,7 +35,7 @@ class BranchChanges:
     """The commits and the diff that merging a pull request would bring."""
 
     head: str
-    commits: tuple[Commit, ...]
+    commits: tuple[ComparedCommit, ...]
     more_commits: int
     """The number of commits that GitHub left out."""
     diff: PageData
@@ -61,10 +61,10 @@ class DiffFetcher:
         key = pull, ends.base.sha, ends.head.sha
         return await self._get_or_fetch(key, partial(self._compare_base_and_head, pull, ends))
 
-    async def fetch_diff(self, repo: RepoId, commit: Commit) -> PageData:
+    async def fetch_diff(self, repo: RepoId, commit: ComparedCommit) -> PageData:
         """Fetch what ``commit`` itself changes."""
         return await self._get_or_fetch(
-            (repo, commit.sha), partial(self._compare_parents, repo, commit)
+            (repo, commit.sha), partial(self._diff_commit_against_parents, repo, commit)
         )
 
     async def _get_or_fetch(self, key: Hashable, fetch: Callable[[], Awaitable[Result]]) -> Result:
@@ -92,7 +92,7 @@ class DiffFetcher:
         more_commits = comparison.total_commits - len(comparison.commits)
         return BranchChanges(ends.head.sha, comparison.commits, more_commits, diff)
 
-    async def _compare_parents(self, repo: RepoId, commit: Commit) -> PageData:
+    async def _diff_commit_against_parents(self, repo: RepoId, commit: ComparedCommit) -> PageData:
         """Return the diff of ``commit`` against its first parent, without the files that a merge took
         unchanged from another parent.
         """
@@ -111,7 +111,7 @@ class DiffFetcher:
             "more_files": len(first.files) >= MAX_COMPARISON_FILES,
         }
 
-    async def _fetch_comparison(self, repo: RepoId, base: str, head: str) -> Comparison:
+    async def _fetch_comparison(self, repo: RepoId, base: str, head: str) -> CommitComparison:
         call = build_comparison_call(*self._locate_repository(repo), base, head)
         return read_comparison(await self._parts.calls.ports.github.send(call))
 
@@ -123,7 +123,7 @@ class DiffFetcher:
         return repository.installation, repository.snapshot.name
 
 
-def describe_commit(commit: Commit) -> PageData:
+def describe_commit(commit: ComparedCommit) -> PageData:
     """Describe ``commit`` without its diff. ``author`` is the name in git, which anybody can choose."""
     author = commit.commit.author
     return {

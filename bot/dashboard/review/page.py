@@ -12,7 +12,7 @@ from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review import describe_review
-from bot.github.files.comparison import Commit
+from bot.github.files.comparison import ComparedCommit
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
@@ -56,7 +56,9 @@ async def _prepare_row(row: PageData, pull: IssueId, viewer: Viewer) -> None:
     """Add what the viewer may do, and the fields that stay empty if GitHub does not answer."""
     state = viewer.audience.state
     repository = state.repositories[pull.repo]
-    is_scan = state.app is not None and state.app.is_scanning  # Its pages ask GitHub nothing.
+    is_scan = (
+        state.app is not None and state.app.is_accountless_scan
+    )  # Its pages ask GitHub nothing.
     is_served = repository.installation is not None and not is_scan
     # A dashboard that shows every repository to everybody still shows no private code.
     is_public = repository.snapshot.visibility is Visibility.PUBLIC
@@ -114,7 +116,7 @@ def _add_branch(row: PageData, branch: BranchChanges) -> None:
 
 
 async def _add_commit_diff(
-    commit_row: PageData, commit: Commit, repo: RepoId, changes: DiffFetcher
+    commit_row: PageData, commit: ComparedCommit, repo: RepoId, changes: DiffFetcher
 ) -> None:
     with suppress(Outage):
         commit_row["diff"] = await changes.fetch_diff(repo, commit)

@@ -13,7 +13,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress
 from bot.work.reasons import Status
-from bot.work.status import Work, is_workable
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 MAX_OFFERS_PER_LIST = 5
 MIN_OPEN_ENTRIES = 2
@@ -27,18 +27,22 @@ def find_first_steps(viewer: Viewer) -> PageData:
     """
     work = viewer.audience.work
     state = work.state
-    plans = _sort_newest_first(work.masters, work)
+    plans = _list_open_issues_newest_first(work.masters, work)
     has_begun = (
-        AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.find_work_items, work.masters))
+        AGENT_RUNS.of(state)
+        or CLAIMS.of(state)
+        or any(map(work.find_child_work_items, work.masters))
     )
     checklists = [*islice(_find_checklists(work), MAX_OFFERS_PER_LIST)]
     steps: PageData = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
     if has_begun:
         return steps
     unsplit = (plan for plan in plans if compute_progress(plan, work).list_pieces_with_status(None))
-    others = (issue.id for issue in work.all_open_items if issue.id not in checklists)
+    others = (issue.id for issue in work.open_items_including_hidden if issue.id not in checklists)
     ready = (
-        item for item in _sort_newest_first(others, work) if work.get_status(item) is Status.READY
+        item
+        for item in _list_open_issues_newest_first(others, work)
+        if work.get_status(item) is Status.READY
     )
     return steps | {
         "plans": [*islice(unsplit, MAX_OFFERS_PER_LIST)],
@@ -77,10 +81,10 @@ async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[PageData
     ]
 
 
-def _find_checklists(work: Work) -> Iterator[IssueId]:
+def _find_checklists(work: WorkModel) -> Iterator[IssueId]:
     """Find the open issues that list work, and are neither a plan nor a part of one."""
     listed = (item for item, entries in PLAN_ENTRIES.of(work.state).items() if not entries.by_bot)
-    for item in _sort_newest_first(listed, work):
+    for item in _list_open_issues_newest_first(listed, work):
         is_apart = item not in work.masters and not work.find_containing_items(item)
         if (
             is_apart
@@ -89,7 +93,7 @@ def _find_checklists(work: Work) -> Iterator[IssueId]:
             yield item
 
 
-def _sort_newest_first(items: Iterable[IssueId], work: Work) -> list[IssueId]:
+def _list_open_issues_newest_first(items: Iterable[IssueId], work: WorkModel) -> list[IssueId]:
     """Return the open issues among ``items``, the newest first."""
-    issues = [item for item in items if is_workable(item, work.state)]
+    issues = [item for item in items if is_open_issue_in_served_repo(item, work.state)]
     return sorted(issues, key=lambda item: (-work.state.items[item].created_at, item))

@@ -14,10 +14,10 @@ from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import is_run_requested
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.reasons import Status
-from bot.work.status import Work, is_workable
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
-def list_issues_to_request(item: IssueId, work: Work) -> list[IssueId]:
+def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
     """List the issues that the Run button of ``item`` would request: those that nobody has taken, put on hold
     or requested.
     """
@@ -64,7 +64,9 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
     ``proposal`` is the URL of a proposal that waits. For ``together``, see :func:`get_together_choice`.
     """
     state = viewer.audience.state
-    may_act = is_workable(item, state) and await viewer.has_permission(Permission.TRIAGE, item.repo)
+    may_act = is_open_issue_in_served_repo(item, state) and await viewer.has_permission(
+        Permission.TRIAGE, item.repo
+    )
     splits = [*list_open_drafts(item, state, DraftPurpose.SPLIT)]
     proposed = [row["draft"] for row in build_draft_rows(item, viewer) if row["draft"] in splits]
     unwritten = [

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.features.adoption.facts import ADOPTION_THREADS, Adopted, AdoptionStopped
+from bot.features.adoption.facts import ADOPTION_THREADS, AdoptionStopped, InstallationAdopted
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import is_adopted_by_owner, is_adopted_in_policy
@@ -60,7 +60,8 @@ def _handle_adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Com
         if not _is_adopted(installation, state)
     )
     facts = tuple(
-        Adopted(installation, speaker.provenance, speaker.at, thread) for installation in unadopted
+        InstallationAdopted(installation, speaker.provenance, speaker.at, thread)
+        for installation in unadopted
     )
     return CommandAnswer(AdoptionConfirmed(news=bool(facts)), facts)
 

@@ -1,11 +1,11 @@
 """The facts that an adoption began or ended, and their tables in the state."""
 
 from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.record.fact import WritingAllowed
+from bot.record.fact import UnpromptedWritesToggled
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.state.feature_tables.adoption import ADOPTION_STOPS, Stop
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId
@@ -17,7 +17,7 @@ ADOPTION_THREADS = FeatureTable("adopted-in", InstallationId, tuple[IssueId, Ins
 
 
 @kind("adopted")
-class Adopted(WritingAllowed):
+class InstallationAdopted(UnpromptedWritesToggled):
     """Somebody allowed ecos to write on its own initiative in an installation, where it only observed before."""
 
     provenance: Provenance
@@ -27,13 +27,13 @@ class Adopted(WritingAllowed):
 
 
 @kind("adoption-stopped")
-class AdoptionStopped(WritingAllowed):
+class AdoptionStopped(UnpromptedWritesToggled):
     """Somebody ended the adoption in an installation."""
 
     provenance: Provenance
 
 
-def _fold_adopted(branch: State, fact: Adopted, index: Index, now: Instant) -> None:
+def _fold_adopted(branch: State, fact: InstallationAdopted, index: Index, now: Instant) -> None:
     ADOPTED.put(branch, fact.installation, index, index)
     ADOPTION_STOPS.discard(branch, fact.installation)
     if fact.item is not None:
@@ -50,4 +50,7 @@ def _fold_adoption_stopped(
     ADOPTION_THREADS.discard(branch, fact.installation)
 
 
-FOLDS = (Fold(Adopted, _fold_adopted), Fold(AdoptionStopped, _fold_adoption_stopped))
+FOLDS = (
+    FactFold(InstallationAdopted, _fold_adopted),
+    FactFold(AdoptionStopped, _fold_adoption_stopped),
+)

@@ -9,20 +9,31 @@ from bot.github.writes.own_comments import (
     delete_comments,
     find_own_comments,
 )
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Unreact
 from bot.record.detail import Details
 from bot.record.inbound import Inbound
-from bot.record.leaving import DeleteReplies, RepliesKept, ThreadLeft
+from bot.record.leaving import DeleteReplies, EditedRepliesKept, LeaveThreadRequested
 from bot.vocabulary import Instant
 
 
 def clean_up_left_thread(inbound: Inbound, situation: Situation) -> Decision:
     """Decide to delete ecos's replies and reactions in a thread that the operator had ecos leave."""
-    if not isinstance(inbound, ThreadLeft):
+    if not isinstance(inbound, LeaveThreadRequested):
         return EMPTY_DECISION
     item = inbound.item
     actions: list[Action] = [DeleteReplies(item, inbound.replies)] if inbound.replies else []
@@ -30,7 +41,7 @@ def clean_up_left_thread(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((), tuple(actions))
 
 
-async def delete_replies(task: Task) -> WriteResult:
+async def delete_replies(task: WriteTask) -> WriteResult:
     """Delete ecos's replies in a thread, except those that a person has edited.
 
     The replies are found by their markers, which also works after a transfer. If a reply is missing, GitHub's
@@ -58,11 +69,11 @@ async def delete_replies(task: Task) -> WriteResult:
         name for name, _ in task.action.replies if build_reply_marker(name) in edited_markers
     )
     is_any_missing = len(search.comments) < len(digests_by_marker)
-    return Performed(
+    return WritePerformed(
         200,
         already=not removed.count,
         settle_at=Instant(search.at + 2 * task.timeouts.quiet_period) if is_any_missing else None,
-        details=Details(RepliesKept(kept_replies)) if kept_replies else Details(),
+        details=Details(EditedRepliesKept(kept_replies)) if kept_replies else Details(),
     )
 
 
@@ -78,16 +89,16 @@ def _is_edited(comment: FetchedComment, written_digest: str) -> bool:
     )
 
 
-async def settle_reply_deletion(task: Task) -> SettleResult:
+async def settle_reply_deletion(task: WriteTask) -> SettleResult:
     """Settle a deletion of replies whose outcome is uncertain, by deleting them again."""
     result = await delete_replies(task)
-    return Settled() if isinstance(result, Performed) else result
+    return FinalCheckResult() if isinstance(result, WritePerformed) else result
 
 
 DELETE_REPLIES_WRITE = WriteKind(
     action=DeleteReplies,
     target=make_item_target("replies"),
-    urgency=Urgency.ONCE,
+    urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.NONE,
     perform=delete_replies,
     settle=settle_reply_deletion,

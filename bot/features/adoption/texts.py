@@ -2,11 +2,11 @@
 
 from typing import ClassVar
 
-from bot.features.adoption.facts import Adopted, AdoptionStopped
+from bot.features.adoption.facts import AdoptionStopped, InstallationAdopted
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind
-from bot.record.leaving import RepliesKept, ThreadLeft
+from bot.record.leaving import EditedRepliesKept, LeaveThreadRequested
 from bot.record.message import Message
 from bot.text.templates import MessageTemplates
 
@@ -55,7 +55,7 @@ MESSAGE_RENDERERS = (
 )
 
 
-def _describe_adopted(fact: Adopted, log: LogFormatter) -> str:
+def _describe_adopted(fact: InstallationAdopted, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} allowed ecos to write by itself in installation {fact.installation}"
 
 
@@ -67,13 +67,14 @@ def _describe_adoption_stopped(fact: AdoptionStopped, log: LogFormatter) -> str:
 
 
 LOG_DESCRIPTIONS = (
-    LogDescription(Adopted, _describe_adopted),
+    LogDescription(InstallationAdopted, _describe_adopted),
     LogDescription(AdoptionStopped, _describe_adoption_stopped),
     LogDescription(
-        ThreadLeft,
+        LeaveThreadRequested,
         lambda inbound, log: f"the operator had ecos leave {log.format_item(inbound.item)}",
     ),
     LogDescription(
-        RepliesKept, lambda detail, _: f"replies that a person edited stay: {len(detail.replies)}"
+        EditedRepliesKept,
+        lambda detail, _: f"replies that a person edited stay: {len(detail.replies)}",
     ),
 )

@@ -16,12 +16,12 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.observed import Hindrance
+from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
     EDITS,
     MIN_TIME_FROM_EDIT_TO_APPROVAL,
-    Approval,
+    AgentWorkApproval,
     TextApproved,
 )
 from bot.state.model import State
@@ -51,7 +51,7 @@ class ApprovalRefused(Message):
 
 
 def decide_approval(
-    item: IssueId, approval: Approval, state: State
+    item: IssueId, approval: AgentWorkApproval, state: State
 ) -> TextApproved | ApprovalRefused:
     """Return the fact that approves the text of ``item``, or a refusal if an edit around that time voids it."""
     is_voided_by_edit = any(
@@ -69,7 +69,9 @@ def _handle_approve_text(
     if build_claim_holder(speaker, situation.known).agent:
         return CommandAnswer(ApprovalRefused(by_agent=True))
     approver = Actor(speaker.provenance.by, speaker.provenance.login)
-    outcome = decide_approval(speaker.origin.item, Approval(approver, speaker.at), situation.known)
+    outcome = decide_approval(
+        speaker.origin.item, AgentWorkApproval(approver, speaker.at), situation.known
+    )
     if isinstance(outcome, ApprovalRefused):
         return CommandAnswer(outcome)
     return CommandAnswer(ApprovalConfirmed(), (outcome,))
@@ -100,7 +102,7 @@ COMMAND_SPEC = CommandSpec(
 COMMAND_HANDLER = CommandHandler(
     ApproveText,
     _handle_approve_text,
-    subject=lambda _: CommandSubject((None,), (Hindrance.EDITED,)),
+    subject=lambda _: CommandSubject((None,), (LateCommandSkipReason.EDITED,)),
 )
 MESSAGE_RENDERERS = (
     MessageRenderer(ApprovalConfirmed, _render_approval_confirmed),

@@ -12,7 +12,7 @@ from bot.state.feature_tables.approvals import (
     TextApproved,
     record_description_edit,
 )
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -57,7 +57,7 @@ def _describe_text_edited(fact: TextEdited, log: LogFormatter) -> str:
     return f"{fact.by.login} edited {edited_part} {log.format_item(fact.item)}"
 
 
-FOLDS = (Fold(TextApproved, _fold_text_approved), Fold(TextEdited, _fold_text_edited))
+FOLDS = (FactFold(TextApproved, _fold_text_approved), FactFold(TextEdited, _fold_text_edited))
 LOG_DESCRIPTIONS = (
     LogDescription(TextApproved, _describe_text_approved),
     LogDescription(TextEdited, _describe_text_edited),

@@ -13,7 +13,7 @@ from bot.state.feature_tables.approvals import (
     APPROVALS,
     DESCRIPTION_PLACEHOLDER_TIME,
     EDITS,
-    Approval,
+    AgentWorkApproval,
     DescriptionEdit,
     TextApproved,
     find_current_approval,
@@ -21,7 +21,7 @@ from bot.state.feature_tables.approvals import (
 )
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
-from bot.text.skills import hash_exact_label_name, hash_label
+from bot.text.skills import hash_exact_label_name, hash_label_as_skill
 from bot.vocabulary import ItemKind, Permission
 
 
@@ -75,7 +75,7 @@ def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
     ):
         return EMPTY_DECISION
     outcome = decide_approval(
-        item.id, Approval(approver, item.updated_at, hash_label(label)), state
+        item.id, AgentWorkApproval(approver, item.updated_at, hash_label_as_skill(label)), state
     )
     if isinstance(outcome, TextApproved):
         return Decision((outcome,))

@@ -8,14 +8,14 @@ from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.signal import Concern, Signal
+from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
 from bot.state.feature_tables.ci_runs import (
-    Blame,
+    CheckFailureCause,
     blame_failure,
     list_failed_head_runs,
     needs_person_to_rerun,
@@ -27,11 +27,15 @@ from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
 
-CI_OUTAGE_RULES = (Concern.CI_NOT_STARTED, Concern.BASE_FAILS, Concern.RERUN)
+CI_OUTAGE_RULES = (
+    AwarenessRuleId.CI_NOT_STARTED,
+    AwarenessRuleId.BASE_FAILS,
+    AwarenessRuleId.RERUN,
+)
 MAX_CHECK_NAME_LENGTH = 60
 
 
-def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
+def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[AwarenessSignal]:
     """Yield a signal for each CI failure that holds up agents' pull requests which close ``items``."""
     state = work.state
     pulls = {
@@ -40,7 +44,9 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
         for pull in find_closing_items(item, state)
         if pull.repo in work.watched_repositories
     }
-    runs_by_cause = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
+    runs_by_cause = defaultdict[
+        tuple[AwarenessRuleId, Hashable], list[tuple[IssueId, RunSnapshot]]
+    ](list)
     # The line about the runner says already that these bases fail.
     sightings = work.runner_faults.values()
     named_by_runners = {seen.item.repo for seen in sightings if seen.attempt.ending in BASE_FAULTS}
@@ -49,20 +55,20 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
             continue
         for run in list_failed_head_runs(pull, state):
             rule = _classify_failed_run(pull, run, state)
-            if rule and not (rule is Concern.BASE_FAILS and pull.repo in named_by_runners):
+            if rule and not (rule is AwarenessRuleId.BASE_FAILS and pull.repo in named_by_runners):
                 base = pull.repo, BRANCHES.of(state)[pull].base
-                runs_by_cause[rule, None if rule is Concern.CI_NOT_STARTED else base].append(
-                    (pull, run)
-                )
+                runs_by_cause[
+                    rule, None if rule is AwarenessRuleId.CI_NOT_STARTED else base
+                ].append((pull, run))
     for (rule, _), held_runs in runs_by_cause.items():
         # The line links the first one, which should be one that ecos cannot run again.
         held_runs.sort(key=lambda pair: (not pair[1].rerun_refused, pair[1].id))
         waiting = tuple(dict.fromkeys(pull for pull, _ in held_runs))
         since = min(work.now, *(run.at for _, run in held_runs))
         figures: tuple[int, ...] = (len(waiting),)
-        if rule is Concern.CI_NOT_STARTED:
+        if rule is AwarenessRuleId.CI_NOT_STARTED:
             figures += (sum(run.rerun_refused for _, run in held_runs),)
-        yield Signal(
+        yield AwarenessSignal(
             rule=rule,
             item=waiting[0],
             since=since,
@@ -72,22 +78,24 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
         )
 
 
-def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
+def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> AwarenessRuleId | None:
     """Return the rule that a failed workflow ``run`` falls under, or ``None`` if ecos or an agent takes care of it."""
     match blame_failure(run):
-        case Blame.NOT_STARTED:
-            return Concern.CI_NOT_STARTED
-        case Blame.BASE_FAILS if not any(
+        case CheckFailureCause.NOT_STARTED:
+            return AwarenessRuleId.CI_NOT_STARTED
+        case CheckFailureCause.BASE_FAILS if not any(
             is_agent_pull(base, state) for base in list_base_pulls(pull, state)
         ):
-            return Concern.BASE_FAILS
-        case Blame.BASE_PASSED | Blame.DEPENDENCY_MERGED if needs_person_to_rerun(run):
-            return Concern.RERUN
+            return AwarenessRuleId.BASE_FAILS
+        case CheckFailureCause.BASE_PASSED | CheckFailureCause.DEPENDENCY_MERGED if (
+            needs_person_to_rerun(run)
+        ):
+            return AwarenessRuleId.RERUN
         case _:
             return None
 
 
-def build_check_template_values(signal: Signal, audience: Audience) -> dict[str, object]:
+def build_check_template_values(signal: AwarenessSignal, audience: Audience) -> dict[str, object]:
     """Return the values for the sentence about a CI outage: the repository, the check's name, and the page to
     act on.
     """
@@ -101,14 +109,14 @@ def build_check_template_values(signal: Signal, audience: Audience) -> dict[str,
     run = next(runs, None)
     if run is None:  # The cause ended before the digest was written.
         page = f"pull/{pull.number}/checks"
-    elif signal.rule is Concern.BASE_FAILS and run.base_failure:
+    elif signal.rule is AwarenessRuleId.BASE_FAILS and run.base_failure:
         page = replace(run, id=run.base_failure.id, commit=run.base_failure.commit).page_path
     else:
         page = run.page_path
     repository = state.repositories[pull.repo].snapshot.name
     name = audience.words(run.name) if run and run.name else None
-    is_after_merge = run is not None and blame_failure(run) is Blame.DEPENDENCY_MERGED
-    cause = {"after_merge": is_after_merge} if signal.rule is Concern.RERUN else {}
+    is_after_merge = run is not None and blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED
+    cause = {"after_merge": is_after_merge} if signal.rule is AwarenessRuleId.RERUN else {}
     return {
         **cause,
         "repository": audience.render_repo_name(pull.repo),

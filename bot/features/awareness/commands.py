@@ -4,18 +4,18 @@ from collections.abc import Iterable
 
 from bot.commands.arguments import (
     ArgumentParser,
-    Arguments,
     ArgumentSlot,
     CommandSyntaxError,
+    ParsedArguments,
     suggest_similar_word,
 )
 from bot.commands.canonical import format_duration_argument, format_item_argument
 from bot.commands.catalogue import get_command_spec
-from bot.commands.command import Command, Mistake
+from bot.commands.command import Command, CommandMistake
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.awareness.digest import compute_next_digest_time
 from bot.features.awareness.facts import DigestPlanned, RuleSilenced
-from bot.features.awareness.signal import SILENCED_RULES, Concern
+from bot.features.awareness.signal import SILENCED_RULES, AwarenessRuleId
 from bot.features.awareness.texts import DigestConfirmed, SilenceConfirmed, SilencesShown
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
@@ -32,7 +32,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.model import State
 from bot.text.escape import MAX_QUOTE_CHARS
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import FOREVER, Duration, Instant, IssueId, Permission, RepoId
 
 
@@ -40,8 +40,8 @@ from bot.vocabulary import FOREVER, Duration, Instant, IssueId, Permission, Repo
 class Silence(Command):
     """The command ``/ecos silence``, which hides the signals of one rule for an item."""
 
-    rule: Concern
-    target: Mention | None = None
+    rule: AwarenessRuleId
+    target: ItemMention | None = None
     """The item to silence, or ``None`` for the thread's item."""
     duration: Duration | None = None
     """How long the silence lasts, or ``None`` for good."""
@@ -51,8 +51,8 @@ class Silence(Command):
 class Unsilence(Command):
     """The command ``/ecos unsilence``, which ends the silence of one rule for an item."""
 
-    rule: Concern
-    target: Mention | None = None
+    rule: AwarenessRuleId
+    target: ItemMention | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,14 +64,14 @@ class Silenced(Command):
 class Digest(Command):
     """The command ``/ecos digest``, which starts or stops the weekly digest in an item's thread."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
     stop: bool = False
 
 
-def _parse_arguments_with_rule(filling: ArgumentParser) -> Arguments:
+def _parse_arguments_with_rule(filling: ArgumentParser) -> ParsedArguments:
     """Parse a command's arguments, and raise a Refusal unless one of them names an awareness rule."""
     arguments = filling.parse_arguments()
-    rules = [rule.value for rule in Concern]
+    rules = [rule.value for rule in AwarenessRuleId]
     if arguments.what in rules:
         return arguments
     if arguments.what and (suggestion := suggest_similar_word(arguments.what, rules)):
@@ -83,16 +83,16 @@ def _parse_arguments_with_rule(filling: ArgumentParser) -> Arguments:
     end = filling.line.end
     end = min(end, start + MAX_QUOTE_CHARS)
     raise CommandSyntaxError(
-        Mistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules))
+        CommandMistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules))
     )
 
 
-def _build_silence(arguments: Arguments) -> Silence:
-    return Silence(Concern(str(arguments.what)), arguments.target, arguments.duration)
+def _build_silence(arguments: ParsedArguments) -> Silence:
+    return Silence(AwarenessRuleId(str(arguments.what)), arguments.target, arguments.duration)
 
 
-def _build_unsilence(arguments: Arguments) -> Unsilence:
-    return Unsilence(Concern(str(arguments.what)), arguments.target)
+def _build_unsilence(arguments: ParsedArguments) -> Unsilence:
+    return Unsilence(AwarenessRuleId(str(arguments.what)), arguments.target)
 
 
 COMMAND_SPECS = (

@@ -9,7 +9,7 @@ from functools import cache
 from itertools import pairwise
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.signal import Concern, Signal
+from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
@@ -46,14 +46,14 @@ MIN_SCOPE_GROWTH_ITEMS = 3
 MIN_SCOPE_GROWTH_SHARE = 0.2
 
 
-def find_hold_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_hold_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return the signal for an agent's open question or proposal on ``item``, or for agents giving it back
     too often.
     """
     if question := find_open_question(item, work.state):
-        rule = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION
+        rule = AwarenessRuleId.NOT_PLANNED if question.not_planned else AwarenessRuleId.QUESTION
         since = question.at
-        return Signal(
+        return AwarenessSignal(
             rule=rule,
             item=item,
             since=since,
@@ -63,8 +63,8 @@ def find_hold_signal(item: IssueId, work: OpenWork) -> Signal | None:
         )
     if release_times := list_excess_release_times(item, work.state):
         weight = 1 + len(work.get_neighbors(item).dependents)
-        return Signal(
-            rule=Concern.GIVEN_BACK,
+        return AwarenessSignal(
+            rule=AwarenessRuleId.GIVEN_BACK,
             item=item,
             since=release_times[-1],
             evidence=(),
@@ -74,7 +74,7 @@ def find_hold_signal(item: IssueId, work: OpenWork) -> Signal | None:
     return None
 
 
-def find_runner_fault_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_runner_fault_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return the signal for a runner's fault that pauses a profile or holds up a repository.
 
     Each fault has one signal. Its evidence is the issue that showed the fault, if that is not ``item``.
@@ -84,10 +84,12 @@ def find_runner_fault_signal(item: IssueId, work: OpenWork) -> Signal | None:
         return None
     evidence = () if sighting.item == item else (sighting.item,)
     weight = 1 + len(work.get_neighbors(item).dependents)
-    return Signal(Concern.RUNNER, item, sighting.attempt.ended, evidence, weight=weight)
+    return AwarenessSignal(
+        AwarenessRuleId.RUNNER, item, sighting.attempt.ended, evidence, weight=weight
+    )
 
 
-def find_unrepaired_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_unrepaired_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if a pull request that closes ``item`` needs a repair that agents will no longer attempt."""
     for pull in sorted(find_closing_items(item, work.state)):
         if pull.repo in work.visible_repositories and is_repair_given_up(pull, work.state):
@@ -98,8 +100,8 @@ def find_unrepaired_signal(item: IssueId, work: OpenWork) -> Signal | None:
             )
             weight = 1 + len(work.get_neighbors(item).dependents)
             attempt_count = get_repair_state(pull, work.state).attempts
-            return Signal(
-                rule=Concern.UNREPAIRED,
+            return AwarenessSignal(
+                rule=AwarenessRuleId.UNREPAIRED,
                 item=item,
                 since=since,
                 evidence=(),
@@ -109,7 +111,7 @@ def find_unrepaired_signal(item: IssueId, work: OpenWork) -> Signal | None:
     return None
 
 
-def find_cycle_signals(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
+def find_cycle_signals(items: Collection[IssueId], work: OpenWork) -> Iterator[AwarenessSignal]:
     """Yield one signal for each group of items that wait for one another, as blockers or as parts."""
     list_awaited = cache(work.model.list_awaited_items)
     for group in find_strongly_connected_components(filter(list_awaited, items), list_awaited, {}):
@@ -134,8 +136,8 @@ def find_cycle_signals(items: Collection[IssueId], work: OpenWork) -> Iterator[S
             awaited in work.model.find_parts(waiting) for waiting, awaited in pairwise(path)
         )
         others = (path[::-1] if is_cycle_of_parts else path)[1:-1]
-        yield Signal(
-            rule=Concern.CIRCLE,
+        yield AwarenessSignal(
+            rule=AwarenessRuleId.CIRCLE,
             item=first,
             since=since,
             evidence=others,
@@ -144,7 +146,7 @@ def find_cycle_signals(items: Collection[IssueId], work: OpenWork) -> Iterator[S
         )
 
 
-def find_closed_parent_signal(parent: IssueId, work: OpenWork) -> Signal | None:
+def find_closed_parent_signal(parent: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if ``parent`` is closed although some of its parts are still open."""
     if work.audience.is_open(parent):
         return None
@@ -153,8 +155,8 @@ def find_closed_parent_signal(parent: IssueId, work: OpenWork) -> Signal | None:
         return None
     linked_since = min(work.state.links[links[part]].began_at for part in parts)
     since = max(work.get_state_since(parent), linked_since)
-    return Signal(
-        rule=Concern.CLOSED_PARENT,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.CLOSED_PARENT,
         item=parent,
         since=since,
         evidence=(*parts,),
@@ -163,7 +165,7 @@ def find_closed_parent_signal(parent: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def find_dropped_dependency_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_dropped_dependency_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if ``item`` depends on an item that was dropped.
 
     Only the item that states the dependency gets a signal, not the parts that inherit it.
@@ -182,8 +184,8 @@ def find_dropped_dependency_signal(item: IssueId, work: OpenWork) -> Signal | No
         for blocker in dropped_blockers
     )
     weight = 1 + len(work.get_neighbors(item).dependents)
-    return Signal(
-        rule=Concern.DROPPED,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.DROPPED,
         item=item,
         since=since,
         evidence=dropped_blockers,
@@ -192,13 +194,13 @@ def find_dropped_dependency_signal(item: IssueId, work: OpenWork) -> Signal | No
     )
 
 
-def find_closable_signal(master: IssueId, work: OpenWork) -> Signal | None:
+def find_closable_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if the master issue ``master`` can be closed."""
     if not can_be_closed(master, work.model):
         return None
     since = max(map(work.get_state_since, (master, *work.get_plan_items(master))))
-    return Signal(
-        Concern.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,)
+    return AwarenessSignal(
+        AwarenessRuleId.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,)
     )
 
 
@@ -206,7 +208,7 @@ def _is_on_hold(item: IssueId, work: OpenWork) -> bool:
     return work.model.get_status(item) is Status.ON_HOLD
 
 
-def find_stalled_path_signal(master: IssueId, work: OpenWork) -> Signal | None:
+def find_stalled_path_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal for the first item of a plan's critical path, unless that item is blocked.
 
     The signal applies at once if nobody works on the item, and otherwise after a week without activity.
@@ -221,8 +223,8 @@ def find_stalled_path_signal(master: IssueId, work: OpenWork) -> Signal | None:
     else:
         since = max(work.get_ready_since(first_item), work.get_linked_since(path[1], first_item))
     figures = len(path) - 1, int(has_worker)
-    return Signal(
-        rule=Concern.CRITICAL_PATH,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.CRITICAL_PATH,
         item=first_item,
         since=since,
         evidence=(master, *path[1:]),
@@ -231,7 +233,7 @@ def find_stalled_path_signal(master: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def find_unblocked_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_unblocked_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if ``item`` has had no activity since its last dependency was done."""
     neighbors = work.get_neighbors(item)
     if work.model.is_blocked(item) or not neighbors.ended or _is_on_hold(item, work):
@@ -244,8 +246,8 @@ def find_unblocked_signal(item: IssueId, work: OpenWork) -> Signal | None:
         return None  # it never waited
     days = (work.now - unblocked_at) // DAY
     weight = 1 + len(neighbors.dependents)
-    return Signal(
-        rule=Concern.UNBLOCKED,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.UNBLOCKED,
         item=item,
         since=Instant(unblocked_at + GRACE_PERIOD_MS),
         evidence=(last_dependency,),
@@ -254,21 +256,21 @@ def find_unblocked_signal(item: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def find_unapproved_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_unapproved_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if ``item`` waits for a person's approval, has no worker, and is not on hold."""
     if not needs_approval(item, work.state) or not is_in_backlog(item, work.model):
         return None
     if work.has_worker(item) or _is_on_hold(item, work):
         return None
-    return Signal(
-        Concern.UNAPPROVED,
+    return AwarenessSignal(
+        AwarenessRuleId.UNAPPROVED,
         item,
         work.get_state_since(item),
         weight=1 + len(work.get_neighbors(item).dependents),
     )
 
 
-def find_unowned_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_unowned_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if ``item`` is ready and untaken, although it is urgent, awaited or has had many claims
     expire.
     """
@@ -290,8 +292,8 @@ def find_unowned_signal(item: IssueId, work: OpenWork) -> Signal | None:
         max(work.get_ready_since(item), 0 if is_urgent else first_awaited_at) + GRACE_PERIOD_MS
     )
     figures = len(dependents), int(is_urgent)
-    return Signal(
-        rule=Concern.UNOWNED,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.UNOWNED,
         item=item,
         since=since,
         evidence=dependents,
@@ -300,7 +302,7 @@ def find_unowned_signal(item: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def find_stale_signal(item: IssueId, work: OpenWork) -> Signal | None:
+def find_stale_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if the ready ``item`` has been idle for two weeks or more.
 
     The signal applies only once the item has also been idle for longer than its repository usually takes to
@@ -314,8 +316,8 @@ def find_stale_signal(item: IssueId, work: OpenWork) -> Signal | None:
     if idle_days < MIN_STALE_DAYS or (usual_days := work.get_usual_closing_days(item)) is None:
         return None
     since = Instant(last_activity + max(usual_days, MIN_STALE_DAYS) * DAY)
-    return Signal(
-        rule=Concern.STALE,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.STALE,
         item=item,
         since=since,
         evidence=(),
@@ -324,7 +326,7 @@ def find_stale_signal(item: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def find_scope_growth_signal(master: IssueId, work: OpenWork) -> Signal | None:
+def find_scope_growth_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if the plan in ``master`` has gained clearly more items than it closed in the last weeks."""
     window_start = work.now - SCOPE_WINDOW_DAYS * DAY
     join_times = dict.fromkeys(work.get_plan_items(master), FOREVER)
@@ -354,8 +356,8 @@ def find_scope_growth_signal(master: IssueId, work: OpenWork) -> Signal | None:
     if since is None:
         return None
     newest = tuple(item for _, item in reversed(added))
-    return Signal(
-        rule=Concern.SCOPE,
+    return AwarenessSignal(
+        rule=AwarenessRuleId.SCOPE,
         item=master,
         since=since,
         evidence=newest,
@@ -366,7 +368,7 @@ def find_scope_growth_signal(master: IssueId, work: OpenWork) -> Signal | None:
 
 def find_orphan_signals(
     items: Iterable[ItemSnapshot], planned: set[IssueId], work: OpenWork
-) -> Iterator[Signal]:
+) -> Iterator[AwarenessSignal]:
     """Yield a signal for each issue without a plan or a parent, in repositories where most open issues are planned."""
     issues_by_repository = defaultdict[RepoId, set[IssueId]](set)
     issue_kind = ItemKind.ISSUE
@@ -383,8 +385,8 @@ def find_orphan_signals(
             if not work.get_neighbors(item).parents:
                 since = Instant(work.get_state_since(item) + WEEK)
                 weight = 1 + len(work.get_neighbors(item).parts)
-                yield Signal(
-                    rule=Concern.ORPHAN,
+                yield AwarenessSignal(
+                    rule=AwarenessRuleId.ORPHAN,
                     item=item,
                     since=since,
                     evidence=(),

@@ -1,13 +1,13 @@
 """Defines the log's records about silenced rules and digests, and folds them into the state."""
 
-from bot.features.awareness.signal import SILENCED_RULES, BriefLine, Concern, RuleSilence
-from bot.record.fact import IdleObserved
+from bot.features.awareness.signal import SILENCED_RULES, AwarenessRuleId, BriefLine, RuleSilence
+from bot.record.fact import BotOnlyActivityObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.state.feature_tables.activity import IDLE_PERIODS, IdlePeriod
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -17,7 +17,7 @@ class RuleSilenced(Fact):
     """Somebody silenced an awareness rule for an item, or ended that silence."""
 
     item: IssueId
-    rule: Concern
+    rule: AwarenessRuleId
     until: Instant | None
     """When the silence ends, or ``None`` if this fact ends it."""
     provenance: Provenance
@@ -63,12 +63,14 @@ def _fold_digest_planned(branch: State, fact: DigestPlanned, index: Index, now: 
         DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
 
 
-def _fold_idle_observed(branch: State, fact: IdleObserved, index: Index, now: Instant) -> None:
+def _fold_idle_observed(
+    branch: State, fact: BotOnlyActivityObserved, index: Index, now: Instant
+) -> None:
     IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)
 
 
 FOLDS = (
-    Fold(RuleSilenced, _fold_rule_silenced),
-    Fold(DigestPlanned, _fold_digest_planned),
-    Fold(IdleObserved, _fold_idle_observed),
+    FactFold(RuleSilenced, _fold_rule_silenced),
+    FactFold(DigestPlanned, _fold_digest_planned),
+    FactFold(BotOnlyActivityObserved, _fold_idle_observed),
 )

@@ -9,7 +9,7 @@ from enum import StrEnum
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_signals, render_signal
 from bot.features.awareness.reviews import find_pulls_awaiting_review
-from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
+from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.texts import describe_stage
@@ -33,7 +33,7 @@ from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Instant, IssueId, Language
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 
 class Wait(StrEnum):
@@ -53,7 +53,7 @@ class Entry:
 
     key: str
     """The identifier of the entry, which stays the same while its cause lasts."""
-    rule: Concern | Wait
+    rule: AwarenessRuleId | Wait
     item: IssueId | None = None
     """The item that the entry is about.
 
@@ -63,7 +63,7 @@ class Entry:
     """When the cause began. An entry without an ``item`` has no such time."""
     name: str = ""
     """The name of the paused profile or of the proposed draft, and otherwise empty."""
-    signal: Signal | None = None
+    signal: AwarenessSignal | None = None
 
 
 def list_needs(audience: Audience) -> list[Entry]:
@@ -75,7 +75,9 @@ def list_needs(audience: Audience) -> list[Entry]:
 
 
 def collect_needs(
-    ranked_signals: Sequence[Signal], audience: Audience, within: Collection[IssueId] | None = None
+    ranked_signals: Sequence[AwarenessSignal],
+    audience: Audience,
+    within: Collection[IssueId] | None = None,
 ) -> list[Entry]:
     """List what needs the user: those of ``ranked_signals`` that stop work, and the needs that are no signals.
 
@@ -92,13 +94,13 @@ def collect_needs(
         if is_standing_back(state):
             entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
         entries += _find_paused_profiles(work)
-        pulls = {item.id for item in work.model.all_open_items if item.is_open_pull}
+        pulls = {item.id for item in work.model.open_items_including_hidden if item.is_open_pull}
     else:
         pulls = {*within}
     for item in sorted(AGENT_RUNS.of(state)):
         if is_stopped(item, state) and (within is None or item in within):
             entries.append(_build_stopped_entry(item, state))
-    pulls -= {signal.item for signal in need_signals if signal.rule is Concern.DROPPED}
+    pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
     for pull in find_pulls_awaiting_review(pulls, work):
         key = _build_review_key(pull, state)
         entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
@@ -108,7 +110,7 @@ def collect_needs(
     return entries
 
 
-def list_advice(ranked_signals: Sequence[Signal]) -> list[Entry]:
+def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
     """List as entries the signals that are only worth a look, since no work stops at them."""
     return [
         Entry(
@@ -227,7 +229,7 @@ def is_stopped(item: IssueId, state: State) -> bool:
     """Return whether a person stopped the agent run of ``item``, and its agent has ended."""
     if find_intervention_reason(item, state) is not InterventionReason.STOPPED:
         return False
-    return is_workable(item, state) and not AGENT_RUNS.of(state)[item].is_running
+    return is_open_issue_in_served_repo(item, state) and not AGENT_RUNS.of(state)[item].is_running
 
 
 def _build_stopped_entry(item: IssueId, state: State) -> Entry:
@@ -255,22 +257,22 @@ def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
             yield Entry(_build_entry_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
 
 
-def _build_signal_entry(signal: Signal, work: OpenWork) -> Entry:
+def _build_signal_entry(signal: AwarenessSignal, work: OpenWork) -> Entry:
     """Build the entry for ``signal``.
 
     The key of an outage names its cause, since the outage's item and time change while it lasts.
     """
     cause: tuple[object, ...]
     match signal.rule:
-        case Concern.RUNNER:
+        case AwarenessRuleId.RUNNER:
             attempt = work.runner_faults[signal.item].attempt
             affected = attempt.profile if attempt.ending in PROFILE_FAULTS else signal.item.repo
             cause = attempt.ending, affected
-        case Concern.CI_NOT_STARTED:
+        case AwarenessRuleId.CI_NOT_STARTED:
             cause = ()
-        case Concern.BASE_FAILS | Concern.RERUN:
+        case AwarenessRuleId.BASE_FAILS | AwarenessRuleId.RERUN:
             cause = signal.item.repo, BRANCHES.of(work.state)[signal.item].base
-        case Concern.QUESTION | Concern.NOT_PLANNED:
+        case AwarenessRuleId.QUESTION | AwarenessRuleId.NOT_PLANNED:
             cause = signal.item, signal.since
         case _:
             cause = (signal.item,)

@@ -29,7 +29,7 @@ UsualClosingDays = Mapping[tuple[RepoId, ItemKind], int]
 
 
 @dataclass(frozen=True, slots=True)
-class Neighbors:
+class RelatedItems:
     """The items that are directly related to one item, by the kind of relation."""
 
     blockers: tuple[IssueId, ...] = ()
@@ -67,7 +67,7 @@ class OpenWork:
         }
         """The visible repositories that send webhooks to ecos, and in which people can work."""
         self.masters = self.model.masters
-        self._neighbors_cache: dict[IssueId, Neighbors] = {}
+        self._neighbors_cache: dict[IssueId, RelatedItems] = {}
         self._plan_items_cache: dict[IssueId, set[IssueId]] = {}
         self._longest_chains: dict[IssueId, tuple[int, int, IssueId]] = {}
         self._component_search_numbers: dict[IssueId, int] = {}
@@ -81,22 +81,29 @@ class OpenWork:
             self.model, self.visible_repositories & self.watched_repositories, self.now
         )
 
-    def get_neighbors(self, item: IssueId) -> Neighbors:
+    def get_neighbors(self, item: IssueId) -> RelatedItems:
         if (neighbors := self._neighbors_cache.get(item)) is None:
             model = self.model
             known_items = self.state.items
-            closers = [*filter(known_items.__contains__, model.get_neighbours(item).solving_items)]
+            closers = [
+                *filter(
+                    known_items.__contains__,
+                    model.get_neighbours(item).closing_or_implementing_items,
+                )
+            ]
             all_parts = (
-                part for part in (*model.find_work_items(item), *closers) if part in known_items
+                part
+                for part in (*model.find_child_work_items(item), *closers)
+                if part in known_items
             )
             dependencies = (dependency.item for dependency in model.find_direct_dependencies(item))
-            neighbors = self._neighbors_cache[item] = Neighbors(
+            neighbors = self._neighbors_cache[item] = RelatedItems(
                 blockers=tuple(blocker.item for blocker in model.find_blockers(item)),
-                dependents=tuple(model.list_blocked_items(item)),
+                dependents=tuple(model.list_items_blocked_by(item)),
                 ended=tuple(
                     dependency for dependency in dependencies if is_done(dependency, self.state)
                 ),
-                parts=(*model.find_open_work(item), *filter(model.is_open, closers)),
+                parts=(*model.find_open_child_work_items(item), *filter(model.is_open, closers)),
                 closed_parts=tuple(part for part in all_parts if not model.is_open(part)),
                 parents=tuple(filter(known_items.__contains__, model.find_parents(item))),
             )
@@ -167,7 +174,10 @@ class OpenWork:
         model = self.model
         dependencies = (*model.find_blockers(item), *model.find_direct_dependencies(item))
         links = {dependency.item: dependency.link for dependency in reversed(dependencies)}
-        part_links = {**model.get_neighbours(item).solving_items, **model.find_work_items(item)}
+        part_links = {
+            **model.get_neighbours(item).closing_or_implementing_items,
+            **model.find_child_work_items(item),
+        }
         matching_links = (
             part_links[part]
             for part in model.list_item_and_duplicates(awaited)

@@ -11,10 +11,10 @@ from bot.features.awareness.open_work import OpenWork, UsualClosingDays
 from bot.features.awareness.signal import (
     FIGURE_NAMES,
     SILENCED_RULES,
+    AwarenessRuleId,
+    AwarenessSignal,
     BriefLine,
-    Concern,
     RuleSilence,
-    Signal,
 )
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -30,34 +30,34 @@ MAX_LINES_PER_RULE = 3
 MAX_NAMED_ITEMS = 3
 """The largest number of items of a list that a sentence names."""
 
-_RANK_BY_RULE = {rule: rank for rank, rule in enumerate(Concern)}
-_QUESTION_RULES = {Concern.QUESTION, Concern.NOT_PLANNED}
+_RANK_BY_RULE = {rule: rank for rank, rule in enumerate(AwarenessRuleId)}
+_QUESTION_RULES = {AwarenessRuleId.QUESTION, AwarenessRuleId.NOT_PLANNED}
 """The rules whose signal is an agent's question or proposal."""
 _RULES_WITHOUT_ITEM_LIST = {
-    Concern.STALE,
-    Concern.ORPHAN,
-    Concern.CLOSABLE,
-    Concern.RUNNER,
-    Concern.GIVEN_BACK,
-    Concern.UNAPPROVED,
-    Concern.UNREPAIRED,
+    AwarenessRuleId.STALE,
+    AwarenessRuleId.ORPHAN,
+    AwarenessRuleId.CLOSABLE,
+    AwarenessRuleId.RUNNER,
+    AwarenessRuleId.GIVEN_BACK,
+    AwarenessRuleId.UNAPPROVED,
+    AwarenessRuleId.UNREPAIRED,
 }
 """The rules whose sentence does not list the items of the evidence."""
 _NO_PROGRESS_RULES = {
     *_QUESTION_RULES,
-    Concern.RUNNER,
-    Concern.GIVEN_BACK,
-    Concern.CRITICAL_PATH,
-    Concern.UNBLOCKED,
-    Concern.UNOWNED,
-    Concern.STALE,
+    AwarenessRuleId.RUNNER,
+    AwarenessRuleId.GIVEN_BACK,
+    AwarenessRuleId.CRITICAL_PATH,
+    AwarenessRuleId.UNBLOCKED,
+    AwarenessRuleId.UNOWNED,
+    AwarenessRuleId.STALE,
 }
 """The rules which all say that an item makes no progress. An item gets only the first of them that applies."""
 
 
 def list_signals(
     audience: Audience, usual_closing_days: UsualClosingDays | None = None
-) -> list[Signal]:
+) -> list[AwarenessSignal]:
     """List all signals that are not silenced, the most urgent first.
 
     This reads every item, so call it outside the event loop.
@@ -65,7 +65,7 @@ def list_signals(
     work = OpenWork(audience, usual_closing_days)
     open_items = [
         snapshot
-        for snapshot in audience.work.all_open_items
+        for snapshot in audience.work.open_items_including_hidden
         if snapshot.id.repo in work.visible_repositories
     ]
     items = {snapshot.id for snapshot in open_items}
@@ -86,7 +86,7 @@ def list_signals(
 
 def list_plan_signals(
     master: IssueId, audience: Audience, usual_closing_days: UsualClosingDays | None = None
-) -> list[Signal]:
+) -> list[AwarenessSignal]:
     """List the ranked signals about the master issue ``master`` and its work."""
     if not audience.can_see_item(master) or master not in audience.state.items:
         return []
@@ -97,7 +97,7 @@ def list_plan_signals(
     )
 
 
-def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
+def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[AwarenessSignal]:
     """List the ranked signals that stop work on ``items`` until a person acts, whichever plan the items belong to.
 
     These are the signals of the rules in ``BLOCKING_CONCERNS``.
@@ -106,7 +106,7 @@ def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[Sign
     return _rank_signals(_run_need_rules({*filter(audience.is_open, items)}, work), work)
 
 
-def _run_need_rules(items: set[IssueId], work: OpenWork) -> Iterator[Signal | None]:
+def _run_need_rules(items: set[IssueId], work: OpenWork) -> Iterator[AwarenessSignal | None]:
     """Apply the rules whose signals stop work to ``items``. A rule that does not apply yields ``None``."""
     yield from ci_outages.find_ci_outage_signals(items, work)
     for item in items:
@@ -133,7 +133,7 @@ def _list_closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[Iss
 
 def _run_rules(
     items: set[IssueId], planned: set[IssueId], parents: set[IssueId], work: OpenWork
-) -> Iterator[Signal | None]:
+) -> Iterator[AwarenessSignal | None]:
     """Apply all awareness rules except the one for orphans. A rule that does not apply yields ``None``.
 
     The rules about plans apply only to ``planned``, and the rule about closed parents only to ``parents``.
@@ -156,7 +156,9 @@ def _run_rules(
             )
 
 
-def _rank_signals(candidates: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
+def _rank_signals(
+    candidates: Iterable[AwarenessSignal | None], work: OpenWork
+) -> list[AwarenessSignal]:
     """Return the signals that apply now, the most urgent first, without duplicates and without silenced ones.
 
     Silenced signals are dropped last, so that no other rule repeats them.
@@ -175,12 +177,12 @@ def _rank_signals(candidates: Iterable[Signal | None], work: OpenWork) -> list[S
             signal.evidence,
         )
     )
-    first_signals: dict[tuple[IssueId, Concern | None], Signal] = {}
+    first_signals: dict[tuple[IssueId, AwarenessRuleId | None], AwarenessSignal] = {}
     for signal in due_signals:
         first_signals.setdefault(
             (signal.item, None if signal.rule in _NO_PROGRESS_RULES else signal.rule), signal
         )
-    silenced_items: dict[Concern, set[IssueId]] = {rule: set() for rule in Concern}
+    silenced_items: dict[AwarenessRuleId, set[IssueId]] = {rule: set() for rule in AwarenessRuleId}
     for item, silence in list_silences(work.audience):
         silenced_items[silence.rule].add(item)
     for items in silenced_items.values():
@@ -218,7 +220,7 @@ def list_plan_silences(master: IssueId, audience: Audience) -> list[tuple[IssueI
 
 
 def select_brief_lines(
-    ranked_signals: Sequence[Signal], since: Instant = Instant(0)
+    ranked_signals: Sequence[AwarenessSignal], since: Instant = Instant(0)
 ) -> list[BriefLine]:
     """Choose at most seven lines for the brief from those of ``ranked_signals`` that began at ``since`` or later."""
     recent = [signal for signal in ranked_signals if signal.since >= since]
@@ -259,7 +261,7 @@ def find_critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ..
 
 
 def render_signal(
-    signal: Signal, audience: Audience, more: int = 0, language: Language | None = None
+    signal: AwarenessSignal, audience: Audience, more: int = 0, language: Language | None = None
 ) -> str:
     """Render ``signal`` as one sentence, in plain text or, for a thread, in Markdown.
 
@@ -269,13 +271,13 @@ def render_signal(
     texts = TEXTS[language or audience.language]
     evidence = signal.evidence
     values: dict[str, object] = dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
-    if signal.rule is Concern.CRITICAL_PATH:
+    if signal.rule is AwarenessRuleId.CRITICAL_PATH:
         values["master"] = audience.render_item_link(evidence[0])
         evidence = evidence[1:]
-    if signal.rule is Concern.UNAPPROVED:
+    if signal.rule is AwarenessRuleId.UNAPPROVED:
         label = audience.state.policy.agent_rules.label
         values["label"] = label if lacks_required_label(signal.item, audience.state) else ""
-    if signal.rule is Concern.RUNNER:
+    if signal.rule is AwarenessRuleId.RUNNER:
         shown_by = evidence[0] if evidence else signal.item
         run = AGENT_RUNS.of(audience.state).get(shown_by)
         attempts = run.attempts if run else ()
@@ -303,6 +305,6 @@ def render_signal(
     return str(texts.with_more(text=text, more=more))
 
 
-def format_silence_command(signal: Signal, audience: Audience) -> str:
+def format_silence_command(signal: AwarenessSignal, audience: Audience) -> str:
     """Return the ``/ecos`` command that silences ``signal`` for two weeks."""
     return f"/ecos silence {signal.rule} {audience.render_short_name(signal.item)} for 14d"

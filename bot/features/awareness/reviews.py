@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
 from bot.orchestrator.say.merge_ordering import compute_merge_order
-from bot.state.feature_tables.ci_runs import Blame, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     is_agent_pull,
@@ -84,4 +84,4 @@ def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
     Such a cause is reported in a line of its own in the brief.
     """
     blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
-    return bool(blames - {Blame.WORK, Blame.DEPENDENCY_UNMERGED})
+    return bool(blames - {CheckFailureCause.WORK, CheckFailureCause.DEPENDENCY_UNMERGED})

@@ -6,7 +6,7 @@ The brief shows one line for each of these faults.
 from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
-from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
+from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     PROFILE_ACCOUNTS,
@@ -19,9 +19,9 @@ from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.ranking import is_in_backlog
 from bot.work.reasons import Status
-from bot.work.status import Work, is_workable
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
-FaultKey = tuple[str, AttemptEnding, RepoId | None]
+FaultKey = tuple[str, AgentAttemptEnding, RepoId | None]
 """Identifies a fault by the runner's profile, the cause, and the repository that has to wait.
 
 The repository is ``None`` if all repositories wait.
@@ -38,7 +38,7 @@ class FaultOccurrence:
 
 
 def find_runner_faults(
-    work: Work, repos: Collection[RepoId], now: Instant
+    work: WorkModel, repos: Collection[RepoId], now: Instant
 ) -> dict[IssueId, FaultOccurrence]:
     """Map an open issue in ``repos`` to the latest occurrence of the fault that holds it up, for each lasting fault.
 
@@ -57,7 +57,7 @@ def find_runner_faults(
 
 
 def _find_latest_occurrences(
-    work: Work, repos: Collection[RepoId]
+    work: WorkModel, repos: Collection[RepoId]
 ) -> dict[FaultKey, FaultOccurrence]:
     """Return the latest occurrence of each fault that ended the last attempt at an issue that is still to do."""
     newest: dict[FaultKey, FaultOccurrence] = {}
@@ -69,7 +69,10 @@ def _find_latest_occurrences(
             or item.repo not in repos
         ):
             continue
-        if not is_workable(item, work.state) or work.get_status(item) is Status.ON_HOLD:
+        if (
+            not is_open_issue_in_served_repo(item, work.state)
+            or work.get_status(item) is Status.ON_HOLD
+        ):
             continue
         attempt = ended_attempts[-1]
         fault = _find_active_fault(item, attempt, work.state)
@@ -89,7 +92,9 @@ def _find_active_fault(item: IssueId, attempt: AgentAttempt, state: State) -> Fa
     return None
 
 
-def _list_failing_bases(state: State, now: Instant) -> Iterator[tuple[str, AttemptEnding, RepoId]]:
+def _list_failing_bases(
+    state: State, now: Instant
+) -> Iterator[tuple[str, AgentAttemptEnding, RepoId]]:
     """Yield the profile, cause and repository of each active backoff that is due to a failing base branch."""
     for profile in sorted(PROFILE_ACCOUNTS.of(state)):
         for backoff in get_profile_account(profile, state).backoffs:
@@ -112,10 +117,12 @@ def _find_last_base_failure(profile: str, repo: RepoId, state: State) -> FaultOc
     return max(occurrences, key=lambda occurrence: occurrence.attempt.token, default=None)
 
 
-def _find_waiting_issue(profile: str, repo: RepoId, work: Work) -> IssueId | None:
+def _find_waiting_issue(profile: str, repo: RepoId, work: WorkModel) -> IssueId | None:
     """Find the oldest issue of ``repo`` that ``profile`` could start or repair."""
     state = work.state
-    for item in sorted(snapshot.id for snapshot in work.all_open_items if snapshot.id.repo == repo):
+    for item in sorted(
+        snapshot.id for snapshot in work.open_items_including_hidden if snapshot.id.repo == repo
+    ):
         if not is_in_backlog(item, work):
             continue
         if lacks_required_label(item, state) and not is_run_requested(item, profile, state):

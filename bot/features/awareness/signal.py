@@ -10,7 +10,7 @@ from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import Instant, IssueId
 
 
-class Concern(StrEnum):
+class AwarenessRuleId(StrEnum):
     """The ids of the awareness rules, the most urgent first."""
 
     QUESTION = "question"
@@ -36,16 +36,16 @@ class Concern(StrEnum):
 
 BLOCKING_CONCERNS = frozenset(
     {
-        Concern.QUESTION,
-        Concern.NOT_PLANNED,
-        Concern.RUNNER,
-        Concern.CI_NOT_STARTED,
-        Concern.BASE_FAILS,
-        Concern.RERUN,
-        Concern.GIVEN_BACK,
-        Concern.UNREPAIRED,
-        Concern.DROPPED,
-        Concern.UNAPPROVED,
+        AwarenessRuleId.QUESTION,
+        AwarenessRuleId.NOT_PLANNED,
+        AwarenessRuleId.RUNNER,
+        AwarenessRuleId.CI_NOT_STARTED,
+        AwarenessRuleId.BASE_FAILS,
+        AwarenessRuleId.RERUN,
+        AwarenessRuleId.GIVEN_BACK,
+        AwarenessRuleId.UNREPAIRED,
+        AwarenessRuleId.DROPPED,
+        AwarenessRuleId.UNAPPROVED,
     }
 )
 """The rules that report work which stops until a person acts.
@@ -54,37 +54,37 @@ The findings of the other rules are only worth a look.
 """
 
 FIGURE_NAMES = {
-    Concern.QUESTION: (),
-    Concern.NOT_PLANNED: (),
-    Concern.RUNNER: (),
-    Concern.CI_NOT_STARTED: ("waiting", "refused"),
-    Concern.BASE_FAILS: ("waiting",),
-    Concern.RERUN: ("waiting",),
-    Concern.GIVEN_BACK: ("times",),
-    Concern.UNREPAIRED: ("times",),
-    Concern.CIRCLE: ("others", "of_parts"),
-    Concern.CRITICAL_PATH: ("waiting", "has_worker"),
-    Concern.UNBLOCKED: ("days",),
-    Concern.UNAPPROVED: (),
-    Concern.CLOSED_PARENT: ("parts",),
-    Concern.DROPPED: ("dropped",),
-    Concern.CLOSABLE: ("total",),
-    Concern.UNOWNED: ("waiting", "urgent"),
-    Concern.SCOPE: ("added", "closed"),
-    Concern.STALE: ("days", "usual_days"),
-    Concern.ORPHAN: ("planned", "issues"),
+    AwarenessRuleId.QUESTION: (),
+    AwarenessRuleId.NOT_PLANNED: (),
+    AwarenessRuleId.RUNNER: (),
+    AwarenessRuleId.CI_NOT_STARTED: ("waiting", "refused"),
+    AwarenessRuleId.BASE_FAILS: ("waiting",),
+    AwarenessRuleId.RERUN: ("waiting",),
+    AwarenessRuleId.GIVEN_BACK: ("times",),
+    AwarenessRuleId.UNREPAIRED: ("times",),
+    AwarenessRuleId.CIRCLE: ("others", "of_parts"),
+    AwarenessRuleId.CRITICAL_PATH: ("waiting", "has_worker"),
+    AwarenessRuleId.UNBLOCKED: ("days",),
+    AwarenessRuleId.UNAPPROVED: (),
+    AwarenessRuleId.CLOSED_PARENT: ("parts",),
+    AwarenessRuleId.DROPPED: ("dropped",),
+    AwarenessRuleId.CLOSABLE: ("total",),
+    AwarenessRuleId.UNOWNED: ("waiting", "urgent"),
+    AwarenessRuleId.SCOPE: ("added", "closed"),
+    AwarenessRuleId.STALE: ("days", "usual_days"),
+    AwarenessRuleId.ORPHAN: ("planned", "issues"),
 }
-"""For each rule, the names under which its template receives the numbers in ``Signal.figures``.
+"""For each rule, the names under which its template receives the numbers in ``AwarenessSignal.figures``.
 
 Where a sentence lists items, the first figure is the number of these items.
 """
 
 
 @dataclass(frozen=True, slots=True)
-class Signal:
+class AwarenessSignal:
     """A finding of an awareness rule: ``rule`` applies to ``item``."""
 
-    rule: Concern
+    rule: AwarenessRuleId
     item: IssueId
     since: Instant
     """The time from which the rule applies."""
@@ -100,7 +100,7 @@ class Signal:
 class BriefLine:
     """One line of the brief, which reports one signal."""
 
-    signal: Signal
+    signal: AwarenessSignal
     more: int = 0
     """The number of further signals of the same rule that have no line of their own."""
 
@@ -109,7 +109,7 @@ class BriefLine:
 class RuleSilence:
     """Records that somebody has silenced an awareness rule at an item until a given time."""
 
-    rule: Concern
+    rule: AwarenessRuleId
     until: Instant
     by: str
     """The login of the person who silenced the rule."""

@@ -2,7 +2,7 @@
 
 from bot.features.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
 from bot.features.awareness.ranking import format_silence_command, list_silences, render_signal
-from bot.features.awareness.signal import BriefLine, Concern
+from bot.features.awareness.signal import AwarenessRuleId, BriefLine
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import (
@@ -12,7 +12,7 @@ from bot.orchestrator.say.log_text import (
     format_timestamp,
 )
 from bot.orchestrator.say.wording import format_day, format_end_time, format_minute, truncate_list
-from bot.record.fact import IdleObserved
+from bot.record.fact import BotOnlyActivityObserved
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.repo_settings import find_master_issues
@@ -27,7 +27,7 @@ class SilenceConfirmed(Message):
     """The reply that confirms that a rule was silenced or unsilenced at ``item``."""
 
     item: IssueId
-    rule: Concern
+    rule: AwarenessRuleId
     until: Instant | None
     """The time at which the silence ends, or ``None`` if the command has ended it."""
     news: bool = True
@@ -134,7 +134,7 @@ def _describe_digest_planned(fact: DigestPlanned, log: LogFormatter) -> str:
 
 LOG_DESCRIPTIONS = (
     LogDescription(
-        IdleObserved,
+        BotOnlyActivityObserved,
         lambda fact, log: f"a bot's update of {log.format_item(fact.item)} is no progress",
     ),
     LogDescription(RuleSilenced, _describe_rule_silenced),

@@ -16,8 +16,13 @@ from bot.github.writes.single_call import (
     send_planned_call,
     skip_if_no_call_planned,
 )
-from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.decision_needs import (
@@ -30,7 +35,7 @@ from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.action import Action, Reply
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
@@ -45,13 +50,13 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.repo_settings import should_close_issues
 from bot.state.visibility import may_readers_know
-from bot.text.links import apply_closing_keywords
+from bot.text.links import apply_github_closing_keywords
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
-from bot.work.closing import determine_closer_without_keyword
+from bot.work.closing import determine_closer_without_github_keyword
 from bot.work.endings import is_done
-from bot.work.status import build_work_for_readers, is_workable
-from bot.work.status_inputs import find_status_inputs
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.status_inputs import find_items_to_read_for_status
 
 TEXTS = MessageTemplates(__file__)
 MAX_ISSUES_CLOSED_PER_PULL = 50
@@ -59,7 +64,7 @@ MAX_ISSUES_CLOSED_PER_PULL = 50
 
 
 @kind("closable-seen")
-class ClosableSeen(Detail):
+class ClosableSeen(FeatureDetail):
     """The issues that a pull request's description closed at the time of its merge.
 
     It has only issues of repositories in which the person who merged has triage rights.
@@ -126,7 +131,7 @@ def _list_closings_from_description(
             if (
                 issue in state.items
                 and not is_link_removed
-                and determine_closer_without_keyword(issue, work).closes_issue
+                and determine_closer_without_github_keyword(issue, work).closes_issue
             ):
                 yield issue, inbound.item.id
 
@@ -189,7 +194,7 @@ def _is_closed_by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
 
 def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bool:
     """Return whether ``issue`` is open, and nobody has reopened it since the merge."""
-    return is_workable(issue, state) and state.since.get(issue, 0) <= merged_at
+    return is_open_issue_in_served_repo(issue, state) and state.since.get(issue, 0) <= merged_at
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -236,7 +241,7 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
     request.wanted.update(
         make_item_key(input_item)
         for issue in issues
-        for input_item in find_status_inputs(issue, state)
+        for input_item in find_items_to_read_for_status(issue, state)
     )
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
@@ -261,17 +266,19 @@ async def _find_issues_github_leaves_open(
     reading = (await fetcher.read_texts(text_request)).readings.get(body, EMPTY_PARSED_TEXT)
     closed_by_other_words = set[IssueId]()
     closed_by_github = set[IssueId]()
-    for claim in apply_closing_keywords(reading.claims):
-        if claim.is_closing and (
+    for claim in apply_github_closing_keywords(reading.claims):
+        if claim.closes_mentioned_item and (
             resolved := name_lookup.look_up_mention(claim.mention, repository, state)
         ):
-            (closed_by_github if claim.is_closing_on_github else closed_by_other_words).add(
-                resolved[1]
-            )
+            (
+                closed_by_github
+                if claim.is_recognized_as_closing_by_github
+                else closed_by_other_words
+            ).add(resolved[1])
     return sorted(closed_by_other_words - closed_by_github)
 
 
-def _attach_close_call(task: Task, action: CloseMerged, audience: Audience) -> Task:
+def _attach_close_call(task: WriteTask, action: CloseMerged, audience: Audience) -> WriteTask:
     """Return ``task`` with the call that closes the issue, unless that was closed or reopened since the merge."""
     if not _is_open_since_merge(action.item, action.at, audience.state):
         return task
@@ -288,7 +295,7 @@ NEEDS = DecisionNeeds(_list_read_keys, ask=_fetch_closable_issues)
 WRITE_KIND = WriteKind(
     action=CloseMerged,
     target=make_item_target("state"),
-    urgency=Urgency.GATE,
+    urgency=WritePriority.GATE,
     late_duplicate=LateWriteHarm.NONE,
     perform=send_planned_call,
     settle=resend_planned_call,

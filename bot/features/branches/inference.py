@@ -11,11 +11,11 @@ from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.inbound import Inbound, ItemSnapshot
-from bot.record.link import Clue, Inference, Link, LinksInferred, Origin, Provenance
+from bot.record.link import InferredLink, InferredLinkClue, Link, LinksInferred, Origin, Provenance
 from bot.record.text import Span
 from bot.state import graph
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 
@@ -38,7 +38,7 @@ def _infer_links_of_pull(clues: PullClues, situation: Situation) -> LinksInferre
     earlier_rights = {proof.provenance.right for _, proof in earlier_proofs}
     current_right = situation.get_permission(pull.author.id, pull.id.repo)
     right = max((current_right, *earlier_rights), key=attrgetter("value"))
-    inferences: tuple[Inference, ...] = ()
+    inferences: tuple[InferredLink, ...] = ()
     if right.is_at_least(Permission.TRIAGE) or right is Permission.UNKNOWN:
         candidates = (*_infer_from_title(pull, clues, state), *_infer_from_branch(clues, state))
         inferences = tuple(
@@ -53,16 +53,18 @@ def _infer_links_of_pull(clues: PullClues, situation: Situation) -> LinksInferre
     return LinksInferred(pull.id, provenance, pull.updated_at, inferences)
 
 
-def _infer_from_title(pull: ItemSnapshot, clues: PullClues, state: State) -> Iterator[Inference]:
+def _infer_from_title(pull: ItemSnapshot, clues: PullClues, state: State) -> Iterator[InferredLink]:
     """Yield an "implements" link to each item that the pull request's title mentions."""
     repository = state.repositories[pull.id.repo].snapshot
     for mention in clues.titles[pull.title]:
         if resolved := name_lookup.look_up_mention(mention, repository, state):
             link = Link(pull.id, Relation.IMPLEMENTS, resolved[1])
-            yield Inference(link, Span(pull.title, mention.start, mention.end), Clue.TITLE)
+            yield InferredLink(
+                link, Span(pull.title, mention.start, mention.end), InferredLinkClue.TITLE
+            )
 
 
-def _infer_from_branch(clues: PullClues, state: State) -> Iterator[Inference]:
+def _infer_from_branch(clues: PullClues, state: State) -> Iterator[InferredLink]:
     """Yield an "implements" link to the issue whose number is in the branch name, if the description mentions
     it too.
     """
@@ -74,7 +76,9 @@ def _infer_from_branch(clues: PullClues, state: State) -> Iterator[Inference]:
         return
     for proof in mention.proofs:
         if proof.origin == Origin(pull):
-            yield Inference(Link(pull, Relation.IMPLEMENTS, issue), proof.words, Clue.BRANCH)
+            yield InferredLink(
+                Link(pull, Relation.IMPLEMENTS, issue), proof.words, InferredLinkClue.BRANCH
+            )
 
 
 def _may_infer_link(link: Link, state: State) -> bool:
@@ -103,7 +107,7 @@ def _describe_links_inferred(fact: LinksInferred, log: LogFormatter) -> str:
     return f"the pull request of {format_provenance(fact.provenance)} implies {links}"
 
 
-FOLD = Fold(
+FOLD = FactFold(
     LinksInferred,
     lambda branch, fact, index, now: graph.replace_inferred_links(branch, fact, index),
 )

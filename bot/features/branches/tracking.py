@@ -22,16 +22,16 @@ from bot.orchestrator.inputs.decision_needs import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.import_pages import PageListed
-from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
+from bot.record.inbound import Inbound, ItemChange, ItemPollDue, ItemWritten
 from bot.record.kind import kind
-from bot.record.observed import HeadSeen
+from bot.record.observed import PullHeadSeen
 from bot.record.snapshots import Branches
 from bot.state.events import get_item_state
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
@@ -41,7 +41,7 @@ MAX_PULLS_FETCHED_PER_DECISION = 50
 
 
 @kind("branches-seen")
-class BranchesSeen(Detail):
+class BranchesSeen(FeatureDetail):
     """The branches of the pull request ``item``, as they were fetched from GitHub for a decision."""
 
     item: IssueId
@@ -168,14 +168,14 @@ def list_pulls_carried_by_merge(inbound: Inbound, state: State) -> list[IssueId]
     return [pull for pull, _ in _list_carried_branches(inbound.item.id, merge, state)]
 
 
-def request_lookup_of_unknown_base(item: IssueId, audience: Audience) -> LookDue | None:
+def request_lookup_of_unknown_base(item: IssueId, audience: Audience) -> ItemPollDue | None:
     """Return a request to fetch an open pull request that closes issues, if its base branch is still unknown."""
     state = audience.state
     lacks_branches = state.items[item].is_open_pull and item not in BRANCHES.of(state)
     needs_lookup = (
         lacks_branches and item.repo not in state.imports and list_issues_closed_by(item, state)
     )
-    return LookDue(item) if needs_lookup else None
+    return ItemPollDue(item) if needs_lookup else None
 
 
 async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
@@ -187,14 +187,14 @@ async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> Gat
     async def send(call: Call) -> Outcome:
         return (await ask_github(fetcher, (call,), request.own))[0]
 
-    looked_up_item = request.inbound.item if isinstance(request.inbound, LookDue) else None
+    looked_up_item = request.inbound.item if isinstance(request.inbound, ItemPollDue) else None
     pulls = [
         awaited
         for awaited in request.awaited
         if awaited.item.state is ItemState.MERGED
         or (awaited.item.id == looked_up_item and awaited.item.is_open_pull)
     ]
-    details: list[Detail] = []
+    details: list[FeatureDetail] = []
     written = request.inbound
     if isinstance(written, ItemWritten) and _has_same_second_conflict(written, request.state):
         details += await _fetch_current_head_and_branches(written, request, send)
@@ -210,7 +210,7 @@ async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> Gat
 
 async def _fetch_current_head_and_branches(
     written: ItemWritten, request: GatherRequest, send: Send
-) -> list[Detail]:
+) -> list[FeatureDetail]:
     """Fetch the pull request's current head commit and branches, to settle a conflict between two webhooks."""
     repository = written.source.repository
     item = written.item.id
@@ -220,7 +220,7 @@ async def _fetch_current_head_and_branches(
     pull = parse_if_present(await send(call), Pull, "a pull request")
     if pull is None or pull.merged_at:
         return []  # If it was merged, the webhook of the merge reports its branches.
-    head = [HeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
+    head = [PullHeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
     return [
         *head,
         *([BranchesSeen(item, branches)] if (branches := pull.extract_branches()) else ()),
@@ -245,7 +245,7 @@ def _describe_branches_observed(fact: BranchesObserved, log: LogFormatter) -> st
     return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {target}"
 
 
-FOLD = Fold(BranchesObserved, _fold_branches_observed)
+FOLD = FactFold(BranchesObserved, _fold_branches_observed)
 LOG_DESCRIPTION = LogDescription(BranchesObserved, _describe_branches_observed)
 NEEDS = DecisionNeeds(
     lambda inbound, state: map(make_item_key, list_pulls_carried_by_merge(inbound, state)),

@@ -21,27 +21,27 @@ from bot.github.listing import OpenPull
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.writes.check_run import CheckRun, write_check_run
-from bot.github.writes.classify import Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.classify import CallSuccess, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import build_repository_path
-from bot.github.writes.task import Performed, Task, WriteResult
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import get_link_repos
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.orchestrator.say.proposal import AdoptionScope
 from bot.orchestrator.sync.import_pages import BODIES
-from bot.record.action import Action, Refresh
+from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept, Details
 from bot.record.inbound import (
     Inbound,
     InstallationChanged,
+    ItemRefreshSweepDue,
     ItemTransferred,
     RepositoryChanged,
-    SweepDue,
 )
 from bot.record.link import Origin
 from bot.state import table as window
@@ -53,18 +53,18 @@ from bot.state.repo_settings import get_check_level
 from bot.state.visibility import may_readers_know
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
-from bot.work.closing import determine_issue_closers
+from bot.work.closing import determine_how_pull_closes_issues
 
 IMPORT_RECHECK_DELAY = Duration(5_000)
 """How long a check that waits for an import is delayed before it is considered again."""
 
 
-def attach_check_run(task: Task, action: Refresh, audience: Audience) -> Task:
+def attach_check_run(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the check run to write, or with none if there is nothing to report."""
     return replace(task, plan=build_check_run(action, audience))
 
 
-def build_check_run(action: Refresh, audience: Audience) -> CheckRun | None:
+def build_check_run(action: RefreshItemAspect, audience: Audience) -> CheckRun | None:
     """Return the check run that the pull request should show, or ``None`` if it needs none.
 
     A required check must exist even if there is nothing to report.
@@ -110,7 +110,7 @@ def build_check_run(action: Refresh, audience: Audience) -> CheckRun | None:
     )
 
 
-def request_refresh_if_outdated(item: IssueId, audience: Audience) -> SweepDue | None:
+def request_refresh_if_outdated(item: IssueId, audience: Audience) -> ItemRefreshSweepDue | None:
     """Return a request to refresh the check of ``item`` if it differs from what it should show, else ``None``."""
     own_check = audience.state.own.get((item, HEAD_CHECK))
     snapshot = audience.state.items.get(item)
@@ -119,22 +119,22 @@ def request_refresh_if_outdated(item: IssueId, audience: Audience) -> SweepDue |
     work = audience.work
     has_dependencies = any(
         work.find_merge_dependencies(item)
-    ) or work.has_unreachable_merge_blocker(item)
+    ) or work.has_merge_blocker_in_unreachable_repo(item)
     if own_check is None and not (
         has_dependencies
-        or work.list_unresolved_merge_references(item)
-        or determine_issue_closers(item, work)
+        or work.list_unresolved_merge_blocker_references(item)
+        or determine_how_pull_closes_issues(item, work)
     ):
         return None
-    run = build_check_run(Refresh(item, HEAD_CHECK), audience)
+    run = build_check_run(RefreshItemAspect(item, HEAD_CHECK), audience)
     return (
         None
         if run is None or (own_check and own_check.text == run.compute_digest())
-        else SweepDue((item,))
+        else ItemRefreshSweepDue((item,))
     )
 
 
-def find_earliest_write_time(action: Refresh, context: Context) -> Instant:
+def find_earliest_write_time(action: RefreshItemAspect, context: WorkerContext) -> Instant:
     """Return the earliest time at which the check may be written.
 
     A check waits until an import has read its pull request for links, since it would wrongly pass before
@@ -152,7 +152,7 @@ def find_earliest_write_time(action: Refresh, context: Context) -> Instant:
     return Instant(context.now + IMPORT_RECHECK_DELAY if is_body_unread or is_scan_pending else 0)
 
 
-def _find_commit_to_check(action: Refresh, state: State) -> str | None:
+def _find_commit_to_check(action: RefreshItemAspect, state: State) -> str | None:
     """Return the commit on which the check belongs, or ``None`` if the pull request has left the merge queue.
 
     The result is empty if no webhook has named the commit yet, so that GitHub must be asked for it.
@@ -165,7 +165,9 @@ def _find_commit_to_check(action: Refresh, state: State) -> str | None:
     return state.heads.get(action.item) or (stored_run.commit if stored_run else "")
 
 
-def _list_pulls_merging_with_commit(action: Refresh, commit: str, state: State) -> list[IssueId]:
+def _list_pulls_merging_with_commit(
+    action: RefreshItemAspect, commit: str, state: State
+) -> list[IssueId]:
     """Return the pull requests that would merge with ``commit``.
 
     In a merge queue, these include the pull requests that the commit is based on.
@@ -175,7 +177,7 @@ def _list_pulls_merging_with_commit(action: Refresh, commit: str, state: State) 
     return list_queued_pulls_up_to(action.item, state)
 
 
-async def write_pull_check(task: Task) -> WriteResult:
+async def write_pull_check(task: WriteTask) -> WriteResult:
     """Write the check run to GitHub.
 
     The newest commit of an imported pull request is not known, and is fetched first.
@@ -186,7 +188,7 @@ async def write_pull_check(task: Task) -> WriteResult:
         response = await send_and_classify(
             task, Call(task.installation, "GET", path), _parse_head_commit
         )
-        if not isinstance(response, Success):
+        if not isinstance(response, CallSuccess):
             return postpone_or_give_up(task, response)
         task = replace(task, plan=replace(run, commit=response.body))
     return await write_check_run(task)
@@ -213,9 +215,9 @@ def list_check_refreshes(
             continue  # Most imported items are no open pull requests, and get no check.
         # A decision does not read every item, so an unknown one may be a pull request.
         if snapshot is None or snapshot.kind is ItemKind.PULL_REQUEST:
-            yield Refresh(item, HEAD_CHECK)
+            yield RefreshItemAspect(item, HEAD_CHECK)
             if item in MERGE_QUEUE_ENTRIES.of(after):
-                yield Refresh(item, QUEUE_CHECK)
+                yield RefreshItemAspect(item, QUEUE_CHECK)
 
 
 def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator[IssueId]:
@@ -286,7 +288,7 @@ def _list_pulls_at_previous_head(item: IssueId, before: State) -> Iterator[Issue
         yield from find_pulls_at_commit(item.repo, head, before)
 
 
-def render_check_as_text(action: Refresh, audience: Audience) -> str:
+def render_check_as_text(action: RefreshItemAspect, audience: Audience) -> str:
     """Render the check as plain text, for a preview."""
     run = build_check_run(action, audience)
     return f"({run.conclusion.value}: {run.title})\n{run.summary}" if run else "(no check)"
@@ -305,16 +307,16 @@ def render_adoption_preview(reach: AdoptionScope) -> Markdown | None:
     return TEXTS[audience.language].preview(count=count) if count else None
 
 
-def skip_unneeded_write(task: Task, state: State) -> Performed | None:
+def skip_unneeded_write(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt if GitHub already shows the check or none is needed, and ``None`` if it must be written.
 
     A check that was written earlier is not removed: it stays with its commit.
     """
     run = task.plan
     action = task.action
-    assert isinstance(action, Refresh), "each check is kept up to date"
+    assert isinstance(action, RefreshItemAspect), "each check is kept up to date"
     if run is None:
-        return Performed(0, as_of=task.as_of, already=True)
+        return WritePerformed(0, as_of=task.as_of, already=True)
     assert isinstance(run, CheckRun), "its plan is a check"
     own_check = state.own.get((action.item, action.aspect))
     if (
@@ -324,4 +326,4 @@ def skip_unneeded_write(task: Task, state: State) -> Performed | None:
         or own_check.text != run.compute_digest()
     ):
         return None
-    return Performed(0, text=own_check.text, as_of=task.as_of, already=True)
+    return WritePerformed(0, text=own_check.text, as_of=task.as_of, already=True)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_remark_argument
-from bot.commands.command import Command, Remark
+from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
@@ -20,14 +20,14 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import list_dependencies
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.record.observed import Hindrance
+from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.text.escape import MAX_QUOTE_CHARS
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
-from bot.work.status_inputs import find_merge_inputs
+from bot.work.status_inputs import find_items_to_read_for_merge_dependencies
 
 WAIVE_PERMISSION = Permission.WRITE
 """The permission needed to waive dependencies. It is the same that GitHub requires to merge."""
@@ -37,7 +37,7 @@ WAIVE_PERMISSION = Permission.WRITE
 class Waive(Command):
     """The command ``/ecos waive``, which lets a pull request merge before its dependencies are done."""
 
-    reason: Remark | None = None
+    reason: CommandText | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +89,7 @@ def build_waiver_fact(
 
 def list_waiver_read_keys(item: IssueId, state: State) -> Iterator[str]:
     """Return the state keys that ``build_waiver_fact`` reads, besides the key of ``item``."""
-    return map(keys.make_item_key, find_merge_inputs(item, state))
+    return map(keys.make_item_key, find_items_to_read_for_merge_dependencies(item, state))
 
 
 def build_withdrawal_facts(
@@ -137,7 +137,9 @@ def _find_thread_pull(speaker: Speaker, situation: Situation) -> IssueId | Comma
 
 
 _WAIVE_SUBJECT = CommandSubject(
-    (None,), (Hindrance.CLOSED, Hindrance.EDITED, Hindrance.PUSHED), matter="waiver"
+    (None,),
+    (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED, LateCommandSkipReason.PUSHED),
+    matter="waiver",
 )
 _UNWAIVE_SUBJECT = CommandSubject((None,), matter="waiver", undoes=True)
 COMMAND_HANDLERS = (

@@ -5,14 +5,14 @@ from collections.abc import Iterator
 from bot.features.checks.facts import HEAD_CHECK, ResultShown
 from bot.record.detail import CheckKept
 from bot.record.payload import Done
-from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.events import Change, EventSource, Scalar, StateTransition
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
 CHECK_CHANGED_EVENT = "check.changed"
 
 
-def _list_check_events(transition: Transition) -> Iterator[Change]:
+def _list_check_events(transition: StateTransition) -> Iterator[Change]:
     """Yield an event if a finished write has changed what a pull request's check shows."""
     if isinstance(transition.payload, Done):
         item = transition.before.outbox[transition.payload.action].action.item

@@ -5,14 +5,14 @@ from dataclasses import replace
 from bot.frozen import dataclass
 from bot.github.writes.check_run import Conclusion
 from bot.record.action import Aspect
-from bot.record.detail import WriteDetail
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.text import Span
 from bot.state import graph
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, TextId
@@ -24,7 +24,7 @@ QUEUE_CHECK = Aspect("merge-queue-check")
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class MergeQueueEntry:
     """An entry of a merge queue, which tests a pull request as ``commit``, on top of the commit ``base``."""
 
     commit: str
@@ -32,7 +32,7 @@ class Group:
 
 
 @kind("circle-shown")
-class CycleShown(WriteDetail):
+class CycleShown(WriteOutcomeDetail):
     """Records which dependency cycle a written check shows."""
 
     path: tuple[IssueId, ...] = ()
@@ -40,7 +40,7 @@ class CycleShown(WriteDetail):
 
 
 @kind("result-shown")
-class ResultShown(WriteDetail):
+class ResultShown(WriteOutcomeDetail):
     """Records which result a written check shows."""
 
     conclusion: Conclusion
@@ -48,7 +48,7 @@ class ResultShown(WriteDetail):
     """Whether a dependency is open, even if the repository's check level lets the check pass."""
 
 
-MERGE_QUEUE_ENTRIES = FeatureTable("queued", IssueId, Group)
+MERGE_QUEUE_ENTRIES = FeatureTable("queued", IssueId, MergeQueueEntry)
 """The table of the pull requests that a merge queue is testing."""
 
 
@@ -120,14 +120,14 @@ def _fold_check_wanted(branch: State, fact: CheckWanted, index: Index, now: Inst
 def _fold_queue_changed(branch: State, fact: QueueChanged, index: Index, now: Instant) -> None:
     entry = MERGE_QUEUE_ENTRIES.of(branch).get(fact.item)
     if fact.present:
-        MERGE_QUEUE_ENTRIES.put(branch, fact.item, Group(fact.commit, fact.base), index)
+        MERGE_QUEUE_ENTRIES.put(branch, fact.item, MergeQueueEntry(fact.commit, fact.base), index)
     elif entry is not None and entry.commit == fact.commit:
         MERGE_QUEUE_ENTRIES.drop(branch, fact.item, index)
 
 
 FOLDS = (
-    Fold(DependenciesWaived, _fold_dependencies_waived),
-    Fold(WaiverWithdrawn, _fold_waiver_withdrawn),
-    Fold(CheckWanted, _fold_check_wanted),
-    Fold(QueueChanged, _fold_queue_changed),
+    FactFold(DependenciesWaived, _fold_dependencies_waived),
+    FactFold(WaiverWithdrawn, _fold_waiver_withdrawn),
+    FactFold(CheckWanted, _fold_check_wanted),
+    FactFold(QueueChanged, _fold_queue_changed),
 )

@@ -19,11 +19,16 @@ from bot.features.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER
 from bot.features.checks.reruns import NEEDS, handle_check_request
 from bot.github.writes.check_run import settle_check_run
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.rules.command_table import LinkGuard
 from bot.orchestrator.sync.follow_up import FollowUp
-from bot.record.action import Refresh
+from bot.record.action import RefreshItemAspect
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.maintained_aspects import MaintainedAspect
 
@@ -48,10 +53,10 @@ CHECKS = Feature(
     log_descriptions=LOG_DESCRIPTIONS,
     write_kinds=tuple(
         WriteKind(
-            action=Refresh,
+            action=RefreshItemAspect,
             aspect=aspect,
             target=make_item_target(aspect),
-            urgency=Urgency.GATE,
+            urgency=WritePriority.GATE,
             late_duplicate=LateWriteHarm.STALE,
             perform=write_pull_check,
             settle=settle_check_run,

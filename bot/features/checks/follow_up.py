@@ -17,8 +17,8 @@ from bot.orchestrator.say.unresolved import (
     find_unresolved_dependencies,
 )
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.action import Refresh
-from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
+from bot.record.action import RefreshItemAspect
+from bot.record.inbound import Inbound, ItemPollDue, ItemRefreshSweepDue, TextRereadDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
 from bot.state.cycles import find_cycles, make_successor_function
@@ -54,7 +54,7 @@ def _list_follow_ups(decided: Decided, state: State) -> Iterator[Inbound]:
     refreshed = {
         action.item
         for action in decided.actions
-        if isinstance(action, Refresh) and action.aspect == HEAD_CHECK
+        if isinstance(action, RefreshItemAspect) and action.aspect == HEAD_CHECK
     }
     repos_with_branch_changes = {
         fact.item.repo for fact in decided.facts if isinstance(fact, BranchesObserved)
@@ -64,7 +64,7 @@ def _list_follow_ups(decided: Decided, state: State) -> Iterator[Inbound]:
         *_list_stacked_pulls(repos_with_branch_changes, state),
     } - refreshed
     if others:
-        yield SweepDue(tuple(sorted(others)))
+        yield ItemRefreshSweepDue(tuple(sorted(others)))
 
 
 def _list_rerun_lookups(item: IssueId, state: State) -> Iterator[Inbound]:
@@ -75,18 +75,20 @@ def _list_rerun_lookups(item: IssueId, state: State) -> Iterator[Inbound]:
     work = build_work_for_readers(state, item.repo)
     origins = {
         *find_dependency_texts(item, state),
-        *(reference.origin for reference in work.list_unresolved_merge_references(item)),
+        *(reference.origin for reference in work.list_unresolved_merge_blocker_references(item)),
     }
     yield from filter(None, (build_reread_at_origin(origin, state) for origin in sorted(origins)))
     dependencies = {dependency.item for dependency, _ in work.find_merge_dependencies(item)}
     yield from (
-        LookDue(dependency_id)
+        ItemPollDue(dependency_id)
         for dependency_id in sorted(dependencies)
         if is_upstream(dependency_id, state) or is_on_side_branch(dependency_id, state)
     )
 
 
-def request_reread_of_missed_dependencies(item: IssueId, audience: Audience) -> TextDue | None:
+def request_reread_of_missed_dependencies(
+    item: IssueId, audience: Audience
+) -> TextRereadDue | None:
     """Return a request to re-read an open pull request's description, if it has dependencies that were missed.
 
     An earlier version of ecos may have missed them.

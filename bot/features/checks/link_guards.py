@@ -18,16 +18,16 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import render_link_sentence
 from bot.record.kind import kind
-from bot.record.link import Link, LinkDeclined
+from bot.record.link import Link, LinkDeclinedByCommand
 from bot.record.message import Message
 from bot.state import keys
 from bot.state.model import State
 from bot.state.repo_settings import get_check_level
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
-from bot.work.graph import find_reachable, list_proofs_from_source
-from bot.work.status import Work, build_work_for_readers
-from bot.work.status_inputs import find_merge_inputs
+from bot.work.graph import find_reachable, list_proofs_written_in_source_item
+from bot.work.status import WorkModel, build_work_for_readers
+from bot.work.status_inputs import find_items_to_read_for_merge_dependencies
 
 WAIVE_PERMISSION = Permission.WRITE
 """The permission that ``/ecos waive`` needs."""
@@ -84,20 +84,22 @@ def _select_gated_pulls(
 def _list_all_waiting_items(link: Link, state: State) -> Iterator[IssueId]:
     """Yield the items that wait because of ``link``, their parts, and the pull requests that close any of these."""
     record = state.links.get(link)
-    if record is None or not (record.is_confirmed or list_proofs_from_source(link, state)):
+    if record is None or not (
+        record.is_confirmed or list_proofs_written_in_source_item(link, state)
+    ):
         return
     work = build_work_for_readers(state, None)
     for start in _list_directly_waiting_items(link, work):
-        for item in (start, *find_reachable(start, work.list_inheriting_parts)):
+        for item in (start, *find_reachable(start, work.list_parts_inheriting_blockers)):
             yield from (item, *work.get_neighbours(item).closed_by)
 
 
-def _list_directly_waiting_items(link: Link, work: Work) -> Iterator[IssueId]:
+def _list_directly_waiting_items(link: Link, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items to which ``link`` gives a dependency, or passes one on."""
 
     def has_dependencies(item: IssueId) -> bool:
         return any(map(work.find_stated_dependencies, (item, *work.find_ancestors(item)))) or any(
-            work.find_blocker_references(item)
+            work.find_possibly_unresolved_blocker_references(item)
         )
 
     inherits = link.relation is Relation.CLOSES or (
@@ -109,7 +111,7 @@ def _list_directly_waiting_items(link: Link, work: Work) -> Iterator[IssueId]:
         if work.find_parts(end).get(other_end) == link and (
             has_dependencies(end)
             or work.find_stated_dependencies(other_end)
-            or any(work.find_blocker_references(other_end))
+            or any(work.find_possibly_unresolved_blocker_references(other_end))
         ):
             yield other_end
         if work.get_neighbours(end).named.get(other_end) == link:
@@ -126,12 +128,18 @@ def list_guard_read_keys(
     """Yield the state keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
     if affected_pulls := _find_pulls_regrouping_may_free(regrouped, thread_repo, state):
         for start in (*regrouped, *affected_pulls):
-            yield from map(keys.make_item_key, find_merge_inputs(start, state))
+            yield from map(
+                keys.make_item_key, find_items_to_read_for_merge_dependencies(start, state)
+            )
     for link in links:
         pulls = find_pulls_held_by_link(link, thread_repo, state)
         if not pulls:
             continue
-        inputs = (item for pull in pulls for item in find_merge_inputs(pull, state))
+        inputs = (
+            item
+            for pull in pulls
+            for item in find_items_to_read_for_merge_dependencies(pull, state)
+        )
         for item in (link.source, link.target, *inputs):
             yield keys.make_item_key(item)
 
@@ -163,7 +171,7 @@ def guard_gate_dependencies(
     if repository is None or not answer.facts:
         return answer
     state = situation.known
-    for link in (fact.link for fact in answer.facts if isinstance(fact, LinkDeclined)):
+    for link in (fact.link for fact in answer.facts if isinstance(fact, LinkDeclinedByCommand)):
         for pull in find_pulls_held_by_link(link, repository.id, state):
             if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVE_PERMISSION):
                 return CommandAnswer(DependencyKept(link, pull))

@@ -24,7 +24,7 @@ from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
 from bot.state.cycles import ItemPath
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Permission
 
@@ -36,7 +36,7 @@ SHORT_SHA_LENGTH = 7
 class Plan(Command):
     """The command ``/ecos plan``, which shows the merge order for an item."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
     """The item whose merge order is shown, or ``None`` for the thread's item."""
 
 

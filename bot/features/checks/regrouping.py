@@ -36,12 +36,14 @@ def find_items_affected_by_regrouping(
         for member in (
             item,
             *work.get_neighbours(item).named,
-            *find_reachable(item, work.list_inheriting_parts),
+            *find_reachable(item, work.list_parts_inheriting_blockers),
         ):
             starts.add(member)
             starts.update(*map(work.find_stated_dependents, work.list_item_and_duplicates(member)))
     for item in sorted(
-        starts.union(*(find_reachable(start, work.list_inheriting_parts) for start in starts))
+        starts.union(
+            *(find_reachable(start, work.list_parts_inheriting_blockers) for start in starts)
+        )
     ):
         yield item
         yield from (
@@ -61,7 +63,10 @@ def collect_merge_blockers(pull: IssueId, state: State) -> set[object]:
         for dependency, _ in work.find_merge_dependencies(pull)
         if work.is_blocked_by(pull, dependency)
     }
-    return {*items, *(reference.words for reference in work.list_unresolved_merge_references(pull))}
+    return {
+        *items,
+        *(reference.words for reference in work.list_unresolved_merge_blocker_references(pull)),
+    }
 
 
 def _render_refusal(message: GateKept, audience: Audience) -> str:

@@ -16,7 +16,7 @@ from bot.github.writes.check_run import (
 )
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import Dependency, DependencyFindings
+from bot.orchestrator.say.dependency_findings import DependencyFinding, DependencyFindings
 from bot.orchestrator.say.name_suggestion import suggest_reference
 from bot.orchestrator.say.unresolved import UnresolvedCause, UnresolvedDependency
 from bot.orchestrator.say.wording import format_minute
@@ -28,7 +28,7 @@ from bot.text.escape import quote_as_code
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.vocabulary import CheckLevel, IssueId
-from bot.work.closing import Closer
+from bot.work.closing import IssueClosingOutcome
 from bot.work.endings import get_end_reason, is_dropped
 from bot.work.reasons import ReasonKind
 
@@ -221,7 +221,7 @@ def _render_list(
     return "\n".join((heading, "", *lines)) if rows else ""
 
 
-def _render_dependency(dependency: Dependency, audience: Audience) -> str:
+def _render_dependency(dependency: DependencyFinding, audience: Audience) -> str:
     words = audience.words(dependency.proof.words.text) if dependency.proof else None
     quote = (
         words[dependency.proof.words.start : dependency.proof.words.end]
@@ -256,7 +256,7 @@ def find_head_commit(pull: IssueId, state: State) -> str:
     return state.heads.get(pull, stored_run.commit if stored_run else "")
 
 
-def describe_dependency_state(dependency: Dependency, audience: Audience) -> str:
+def describe_dependency_state(dependency: DependencyFinding, audience: Audience) -> str:
     """Return the keyword for the state of ``dependency`` that the templates use, or an empty string if it is unknown.
 
     For a dropped dependency the keyword says why it was dropped. One that is merged only into a side branch
@@ -329,7 +329,7 @@ def _render_base_pull_hint(findings: DependencyFindings, audience: Audience) -> 
 
 
 def _render_issue_left_open(
-    issue: IssueId, closer: Closer, pull: IssueId, audience: Audience
+    issue: IssueId, closer: IssueClosingOutcome, pull: IssueId, audience: Audience
 ) -> str:
     """Render the row that explains why merging ``pull`` will not close ``issue``."""
     repository = audience.state.repositories[issue.repo].snapshot

@@ -19,7 +19,13 @@ from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact
-from bot.record.inbound import Actor, CheckAsked, Inbound, ItemWritten, MergeGroupChanged
+from bot.record.inbound import (
+    Actor,
+    CheckRerunOrActionRequested,
+    Inbound,
+    ItemWritten,
+    MergeGroupChanged,
+)
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state import keys
@@ -80,7 +86,7 @@ def handle_check_request(inbound: Inbound, situation: Situation) -> Decision:
     match inbound:
         case MergeGroupChanged(_, pull, commit, base, present):
             return Decision((QueueChanged(pull, commit, base, present),))
-        case CheckAsked(source) if source.repository is not None:
+        case CheckRerunOrActionRequested(source) if source.repository is not None:
             pulls = _find_requested_pulls(inbound, source.repository.id, situation.known)
             return _handle_button_or_rerun(inbound, pulls, situation)
         case _:
@@ -88,7 +94,7 @@ def handle_check_request(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _handle_button_or_rerun(
-    inbound: CheckAsked, pulls: list[IssueId], situation: Situation
+    inbound: CheckRerunOrActionRequested, pulls: list[IssueId], situation: Situation
 ) -> Decision:
     """Waive or unwaive if such a button was pressed, and have the checks of ``pulls`` written again in any case."""
     sender = inbound.source.sender
@@ -111,7 +117,9 @@ def _handle_button_or_rerun(
     return Decision(tuple(facts), tuple(Reply(item, (refusal,)) for item in refused))
 
 
-def _find_requested_pulls(inbound: CheckAsked, repo: RepoId, state: State) -> list[IssueId]:
+def _find_requested_pulls(
+    inbound: CheckRerunOrActionRequested, repo: RepoId, state: State
+) -> list[IssueId]:
     """Return the pull requests that a request for a check is about: those that it names, and those at its commit."""
     named = {IssueId(repo, number) for number in inbound.pulls}
     open_pulls = {item for item in named if item in state.heads}
@@ -125,7 +133,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     item and that a pull request closes, and of the pull requests that share a check with one that may change.
     """
     match inbound:
-        case CheckAsked(source) if source.repository is not None:
+        case CheckRerunOrActionRequested(source) if source.repository is not None:
             for pull in _find_requested_pulls(inbound, source.repository.id, state):
                 yield keys.make_item_key(pull)
                 yield from list_waiver_read_keys(pull, state)
@@ -158,7 +166,10 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
     """Yield the user who pressed the button to waive or unwaive, since their permission must be fetched."""
-    if isinstance(inbound, CheckAsked) and inbound.button in (WAIVE_BUTTON, UNWAIVE_BUTTON):
+    if isinstance(inbound, CheckRerunOrActionRequested) and inbound.button in (
+        WAIVE_BUTTON,
+        UNWAIVE_BUTTON,
+    ):
         yield inbound.source.sender
 
 

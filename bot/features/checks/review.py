@@ -8,12 +8,12 @@ from typing import Any
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import Dependency
+from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.ci_runs import Blame, blame_failure, list_head_runs
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_head_runs
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
@@ -25,7 +25,7 @@ from bot.state.feature_tables.repairs import (
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language, TextId
-from bot.work.plan import compute_progress, find_contained_work, list_open_tasks
+from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
 from bot.work.reasons import TAKEN_STATUSES
 from bot.work.texts import render_reason
 
@@ -43,7 +43,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
     missing = [
         item
         for item in find_contained_work(plan, work)
-        if work.is_open(item) and item not in covered and not work.find_open_work(item)
+        if work.is_open(item) and item not in covered and not work.find_open_child_work_items(item)
     ]
     return {
         "item": audience.describe_as_json(plan),
@@ -53,7 +53,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
         "missing": [_describe_issue_without_pull(issue, audience, language) for issue in missing],
         "lines_without_issue": [
             words
-            for parent, tasks in list_open_tasks(plan, work).items()
+            for parent, tasks in list_unticked_tasks_by_plan(plan, work).items()
             for words in audience.get_entry_texts(parent, tasks)
         ],
     }
@@ -127,11 +127,11 @@ def _describe_failed_check(run: RunSnapshot, pull: IssueId, audience: Audience) 
     return {
         "name": _read_text(run.name, audience),
         "url": f"{audience.pages}/{repository}/{run.page_path}",
-        "caused_by_change": blame_failure(run) is Blame.WORK,
+        "caused_by_change": blame_failure(run) is CheckFailureCause.WORK,
     }
 
 
-def _describe_dependency(dependency: Dependency, audience: Audience) -> Json:
+def _describe_dependency(dependency: DependencyFinding, audience: Audience) -> Json:
     closers = sorted(audience.work.get_neighbours(dependency.item).closed_by)
     return {
         "item": audience.describe_as_json(dependency.item),

@@ -3,16 +3,16 @@
 from bot.features.ci.rerun import RerunDue
 from bot.features.ci.results import ResultsDue, RunsOutdated
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.state.feature_tables.ci_runs import Blame, RunObserved, blame_failure
+from bot.state.feature_tables.ci_runs import CheckFailureCause, RunObserved, blame_failure
 
 _FAILURE_PHRASES = {
-    Blame.WORK: "failed",
-    Blame.NOT_STARTED: "never started",
-    Blame.BASE_FAILS: "failed as on the base",
-    Blame.BASE_FIXED: "failed as on the base, which was fixed since,",
-    Blame.BASE_PASSED: "failed as on the base, where it has passed since,",
-    Blame.DEPENDENCY_UNMERGED: "failed while a dependency was unmerged",
-    Blame.DEPENDENCY_MERGED: "failed before a dependency was merged",
+    CheckFailureCause.WORK: "failed",
+    CheckFailureCause.NOT_STARTED: "never started",
+    CheckFailureCause.BASE_FAILS: "failed as on the base",
+    CheckFailureCause.BASE_FIXED: "failed as on the base, which was fixed since,",
+    CheckFailureCause.BASE_PASSED: "failed as on the base, where it has passed since,",
+    CheckFailureCause.DEPENDENCY_UNMERGED: "failed while a dependency was unmerged",
+    CheckFailureCause.DEPENDENCY_MERGED: "failed before a dependency was merged",
 }
 
 

@@ -20,8 +20,8 @@ from bot.orchestrator.inputs.decision_needs import (
     GatherSources,
     ask_github,
 )
-from bot.record.detail import Detail
-from bot.record.inbound import WorkflowRan
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import CiRunEnded
 from bot.record.kind import kind
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.feature_tables.claims import CLAIMS
@@ -37,7 +37,7 @@ MAX_CANCELLED_JOBS_EXAMINED = 20
 
 
 @kind("run-examined")
-class RunExamined(Detail):
+class RunExamined(FeatureDetail):
     """A failed CI run, completed with what GitHub shows about its jobs and its base branch."""
 
     run: RunSnapshot | None
@@ -91,7 +91,7 @@ class _RepositoryReader:
 async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
     """For the webhook of a failed CI run, fetch what its jobs show and whether the base branch fails too."""
     event = request.inbound
-    if not isinstance(event, WorkflowRan) or not event.run.failed or event.run.kind is RunKind.GATE:
+    if not isinstance(event, CiRunEnded) or not event.run.failed or event.run.kind is RunKind.GATE:
         return (), ()
     if request.own is None or event.source.repository is None:
         return (), ()
@@ -141,7 +141,7 @@ async def _examine_jobs(
     )
 
 
-async def _has_timed_out(job: ci.Job, repository: _RepositoryReader) -> bool:
+async def _has_timed_out(job: ci.WorkflowJob, repository: _RepositoryReader) -> bool:
     """Return whether the cancelled ``job`` ran out of time. GitHub says that only in an annotation."""
     annotations = await repository.fetch_list(ci.build_annotations_endpoint(job.id))
     return any(ci.JOB_TIMEOUT_MESSAGE in (annotation.message or "") for annotation in annotations)

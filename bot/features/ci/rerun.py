@@ -12,9 +12,19 @@ from bot.github.limits import MINUTE
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.reader import build_repository_path
-from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
-from bot.github.writes.task import Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.classify import (
+    CallSuccess,
+    PermanentRefusal,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -23,7 +33,12 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.record.snapshots import RunKind
-from bot.state.feature_tables.ci_runs import CI_RUNS, Blame, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.ci_runs import (
+    CI_RUNS,
+    CheckFailureCause,
+    blame_failure,
+    list_failed_head_runs,
+)
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
@@ -49,7 +64,7 @@ class RerunDue(FeatureInbound):
 
 
 @kind("rerun")
-class Rerun(Action):
+class RerunFailedJobs(Action):
     """The action that re-runs the failed jobs of a workflow run. Its fields are those of :class:`RerunDue`."""
 
     item: IssueId
@@ -66,11 +81,11 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
         if run.kind is not RunKind.WORKFLOW:
             continue
         blame = blame_failure(run)
-        if blame is Blame.DEPENDENCY_MERGED:
+        if blame is CheckFailureCause.DEPENDENCY_MERGED:
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(
                 run.basis + RERUN_DELAY_AFTER_MERGE_MS
             )
-        elif blame in (Blame.NOT_STARTED, Blame.BASE_PASSED):
+        elif blame in (CheckFailureCause.NOT_STARTED, CheckFailureCause.BASE_PASSED):
             # This backoff spreads the 50 attempts that GitHub allows over the 30 days in which it allows them.
             backoff = run.attempt**2 * MINUTE
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + backoff)
@@ -80,38 +95,40 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
 def decide_rerun(inbound: Inbound, situation: Situation) -> Decision:
     """Request the re-run that a ``RerunDue`` names, if it is still planned."""
     if isinstance(inbound, RerunDue) and inbound in plan_reruns(inbound.item, situation.known):
-        return Decision((), (Rerun(inbound.item, inbound.run, inbound.attempt),))
+        return Decision((), (RerunFailedJobs(inbound.item, inbound.run, inbound.attempt),))
     return EMPTY_DECISION
 
 
-def _skip_outdated_rerun(task: Task, state: State) -> Performed | None:
+def _skip_outdated_rerun(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt if the re-run is no longer wanted, and ``None`` if it is to be sent.
 
     A re-run on an old commit could cancel the run of the new commit.
     """
     action = task.action
-    assert isinstance(action, Rerun), "no other action is written here"
+    assert isinstance(action, RerunFailedJobs), "no other action is written here"
     if RerunDue(action.item, action.run, action.attempt) in plan_reruns(action.item, state):
         return None
-    return Performed(status=0, already=True)
+    return WritePerformed(status=0, already=True)
 
 
-async def _send_rerun(task: Task) -> WriteResult:
+async def _send_rerun(task: WriteTask) -> WriteResult:
     """Ask GitHub to re-run the failed jobs, unless a later attempt has already begun."""
-    assert isinstance(task.action, Rerun), "no other action is written here"
+    assert isinstance(task.action, RerunFailedJobs), "no other action is written here"
     path = f"{build_repository_path(task.repo)}/actions/runs/{task.action.run}"
     response = await send_and_classify(
         task, Call(task.installation, "GET", path), _parse_run_attempt
     )
-    if isinstance(response, Success):
+    if isinstance(response, CallSuccess):
         if response.body > task.action.attempt:
-            return Performed(response.status, already=True)
+            return WritePerformed(response.status, already=True)
         call = Call(task.installation, "POST", f"{path}/rerun-failed-jobs", body={})
         response = await send_and_classify(task, call)
-    if isinstance(response, Success):
-        return Performed(response.status, request_id=response.request_id)
-    if isinstance(response, Denied):  # ecos asks for no right to do this, so a refusal is no fault.
-        return Performed(response.status, already=True)
+    if isinstance(response, CallSuccess):
+        return WritePerformed(response.status, request_id=response.request_id)
+    if isinstance(
+        response, PermanentRefusal
+    ):  # ecos asks for no right to do this, so a refusal is no fault.
+        return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)
 
 
@@ -124,7 +141,7 @@ def _record_rerun_response(
 ) -> None:
     """Record in the stored workflow run whether GitHub refused to re-run it."""
     action = pending.action
-    assert isinstance(action, Rerun), "the receipt is for no other action"
+    assert isinstance(action, RerunFailedJobs), "the receipt is for no other action"
     if runs := CI_RUNS.of(branch).get(action.item):
         updated_runs = (
             replace(run, rerun_refused=done.status >= 400)
@@ -135,11 +152,11 @@ def _record_rerun_response(
         CI_RUNS.put(branch, action.item, tuple(updated_runs), index)
 
 
-RECEIPT = ReceiptHandler(Rerun, _record_rerun_response)
+RECEIPT = ReceiptHandler(RerunFailedJobs, _record_rerun_response)
 WRITE_KIND = WriteKind(
-    action=Rerun,
+    action=RerunFailedJobs,
     target=make_item_target("rerun"),
-    urgency=Urgency.KEPT,
+    urgency=WritePriority.KEPT,
     late_duplicate=LateWriteHarm.NONE,
     perform=_send_rerun,
     idle=_skip_outdated_rerun,

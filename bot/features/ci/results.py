@@ -18,14 +18,14 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import Fact, HeadObserved
+from bot.record.fact import Fact, PullHeadObserved
 from bot.record.inbound import (
+    CiRunEnded,
     CommentWritten,
     FeatureInbound,
     Inbound,
     ItemWritten,
     RunSnapshot,
-    WorkflowRan,
 )
 from bot.record.kind import kind
 from bot.state import keys
@@ -37,7 +37,7 @@ from bot.state.feature_tables.joint_runs import (
     find_last_dependency_merge_time,
     list_needed_pulls,
 )
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 
@@ -102,7 +102,7 @@ def _move_runs_to_repository(branch: State, fact: RunsOutdated, index: Index, no
     CI_RUNS.drop(branch, fact.item, index)
 
 
-FOLDS = (Fold(RunObserved, _store_run), Fold(RunsOutdated, _move_runs_to_repository))
+FOLDS = (FactFold(RunObserved, _store_run), FactFold(RunsOutdated, _move_runs_to_repository))
 
 
 def record_results(inbound: Inbound, situation: Situation) -> Decision:
@@ -110,7 +110,7 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
 
     When a pull request gets a new commit, the runs on the previous one are dropped.
     """
-    if isinstance(inbound, WorkflowRan):
+    if isinstance(inbound, CiRunEnded):
         examined = situation.observed.details.get(RunExamined)
         run = examined.run if examined else inbound.run
         return (
@@ -125,11 +125,11 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-def _build_run_facts(run: RunSnapshot, event: WorkflowRan, state: State) -> Iterator[Fact]:
+def _build_run_facts(run: RunSnapshot, event: CiRunEnded, state: State) -> Iterator[Fact]:
     """Yield the facts that store ``run`` at each pull request or repository that it belongs to, if it is newer."""
     for item in _find_run_owners(event, state):
         if item in state.items and item not in state.heads:
-            yield HeadObserved(item, run.commit)
+            yield PullHeadObserved(item, run.commit)
         if _is_newest_of_workflow(run, CI_RUNS.of(state).get(item, ())):
             yield RunObserved(
                 item, _compare_with_base_of_pull(run, item, state) if item.number else run
@@ -194,7 +194,7 @@ def _find_pulls_with_head(repo: RepoId, commit: str, state: State) -> list[Issue
     return sorted(pull for pull, head in heads if head == commit and pull.repo == repo)
 
 
-def _find_run_owners(event: WorkflowRan, state: State) -> list[IssueId]:
+def _find_run_owners(event: CiRunEnded, state: State) -> list[IssueId]:
     """Return the keys under which a CI run is stored: the pull requests whose newest commit it ran on.
 
     The repository's own key is added if there are none, or if the run is on the default branch. Pull requests
@@ -223,7 +223,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Return the state keys that a decision about CI results reads."""
     items: list[IssueId] = []
     match inbound:
-        case WorkflowRan():
+        case CiRunEnded():
             for owner in _find_run_owners(inbound, state):
                 items += owner, make_repository_item_id(owner.repo), *list_base_pulls(owner, state)
         case ItemWritten(item=item, head=str(head)) if state.heads.get(item.id) != head:

@@ -5,7 +5,7 @@ from collections import Counter
 from bot.features.ci.rerun import RerunDue, plan_reruns
 from bot.features.ci.results import ResultsDue, build_result_update_facts
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_failed_head_runs
@@ -21,7 +21,7 @@ MIN_SCAN_INTERVAL = Duration(1_000)
 class ResultWatcher(FeatureWorker):
     """Proposes to copy CI results to the pull requests that lack them, and proposes the re-runs that are due."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._proposed_reruns: set[RerunDue] = set()
         """The re-runs that this worker has proposed.

@@ -23,8 +23,8 @@ from bot.orchestrator.inputs.decision_needs import (
     ask_github,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.detail import Detail
-from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten, Pushed
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import CommentWritten, CommitsPushed, Inbound, ItemChange, ItemWritten
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
@@ -47,7 +47,7 @@ MAX_LINKED_ISSUES_PER_PULL = 50
 
 
 @kind("marks-seen")
-class MarksSeen(Detail):
+class MarksSeen(FeatureDetail):
     """An issue's current assignees and labels, fetched from GitHub because two webhooks of the same second differ."""
 
     marks: Marks
@@ -84,7 +84,7 @@ def _list_activity_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
             yield from _renew_claims_of_actor(
                 _list_affected_issues(item, state), source.sender, state
             )
-        case Pushed(source):
+        case CommitsPushed(source):
             yield from _renew_claims_of_actor(_list_issues_of_push(inbound), source.sender, state)
         case _:
             pass
@@ -132,7 +132,7 @@ def _list_affected_issues(item: ItemSnapshot, state: State) -> list[IssueId]:
     ]
 
 
-def _list_issues_of_push(pushed: Pushed) -> list[IssueId]:
+def _list_issues_of_push(pushed: CommitsPushed) -> list[IssueId]:
     repository = pushed.source.repository
     return [IssueId(repository.id, number) for number in pushed.numbers] if repository else []
 
@@ -230,7 +230,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
                 yield from map(make_item_key, _list_affected_issues(inbound.item, state))
             elif inbound.item.state is not ItemState.OPEN and inbound.item.id in CLAIMS.of(state):
                 yield from map(make_item_key, find_closing_items(inbound.item.id, state))
-        case Pushed():
+        case CommitsPushed():
             yield from map(make_item_key, _list_issues_of_push(inbound))
         case StaffingChanged(offers):
             yield from (make_item_key(offer.item) for offer in offers)
@@ -244,7 +244,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 async def _fetch_marks_on_conflict(
     request: GatherRequest, fetcher: GatherSources
-) -> tuple[tuple[Detail, ...], tuple[()]]:
+) -> tuple[tuple[FeatureDetail, ...], tuple[()]]:
     """Fetch the issue's current marks if the webhook differs from stored marks of the same second."""
     written = request.inbound
     if not isinstance(written, ItemWritten) or request.own is None or not written.source.repository:

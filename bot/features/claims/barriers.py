@@ -12,14 +12,14 @@ from bot.record.message import Message
 from bot.record.policy import AgentRules
 from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.state.feature_tables.approvals import needs_approval
-from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder, get_stored_marks
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder, get_stored_marks
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
 from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId
 
 
-class Barrier(StrEnum):
+class AgentBarrier(StrEnum):
     """A reason why an agent may not take or finish an issue."""
 
     PAUSED = "paused"
@@ -37,14 +37,14 @@ class WorkBarred(Message):
     failed: ClassVar[bool] = True
 
     item: IssueId
-    barrier: Barrier
+    barrier: AgentBarrier
     agent: str
 
 
 class BarrierChecker:
     """Finds the barriers that keep one worker from issues, in one state. People and the terminal have none."""
 
-    def __init__(self, worker: Holder, state: State) -> None:
+    def __init__(self, worker: ClaimHolder, state: State) -> None:
         is_agent = worker.agent and worker != TERMINAL_HOLDER
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
         self._state = state
@@ -58,15 +58,15 @@ class BarrierChecker:
         )
         self._roster_skills = {*collect_roster_skills(state)} if rules.obey_roster else set()
 
-    def find_barrier(self, item: IssueId) -> Barrier | None:
+    def find_barrier(self, item: IssueId) -> AgentBarrier | None:
         """Return the barrier that keeps the worker from ``item``, or ``None`` if there is none."""
         if self._requires_label_or_approval and (barrier := self._find_policy_barrier(item)):
             return barrier
         if self.rules.obey_roster and self._lacks_skill(item):
-            return Barrier.NO_SKILL
+            return AgentBarrier.NO_SKILL
         return None
 
-    def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
+    def _find_policy_barrier(self, item: IssueId) -> AgentBarrier | None:
         return find_policy_barrier(item, self._state, self._agent)
 
     def _lacks_skill(self, item: IssueId) -> bool:
@@ -78,7 +78,11 @@ class RunnerBarrierChecker(BarrierChecker):
     """Finds the barriers that keep a runner from issues."""
 
     def __init__(
-        self, worker: Holder, state: State, skills: Collection[str], requested_issue: IssueId | None
+        self,
+        worker: ClaimHolder,
+        state: State,
+        skills: Collection[str],
+        requested_issue: IssueId | None,
     ) -> None:
         super().__init__(worker, state)
         self._profile_skills = skills
@@ -86,7 +90,7 @@ class RunnerBarrierChecker(BarrierChecker):
         self._requested_issue = requested_issue
         """For a dry run, the issue that the operator is about to request."""
 
-    def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
+    def _find_policy_barrier(self, item: IssueId) -> AgentBarrier | None:
         if item == self._requested_issue:
             return _find_approval_barrier(item, self._state)
         return super()._find_policy_barrier(item)
@@ -104,18 +108,18 @@ class RunnerBarrierChecker(BarrierChecker):
         return not required.isdisjoint(self._roster_skills)
 
 
-def find_policy_barrier(item: IssueId, state: State, agent: str = "") -> Barrier | None:
+def find_policy_barrier(item: IssueId, state: State, agent: str = "") -> AgentBarrier | None:
     """Return the barrier that keeps ``agent`` from ``item`` regardless of skills: a missing label or approval.
 
     If ``agent`` is empty, the answer is for an agent in general.
     """
     if lacks_required_label(item, state) and not is_run_requested(item, agent, state):
-        return Barrier.NO_LABEL
+        return AgentBarrier.NO_LABEL
     return _find_approval_barrier(item, state)
 
 
-def _find_approval_barrier(item: IssueId, state: State) -> Barrier | None:
-    return Barrier.UNAPPROVED if needs_approval(item, state) else None
+def _find_approval_barrier(item: IssueId, state: State) -> AgentBarrier | None:
+    return AgentBarrier.UNAPPROVED if needs_approval(item, state) else None
 
 
 def collect_roster_skills(state: State) -> dict[str, str]:

@@ -11,10 +11,16 @@ from bot.commands.canonical import format_duration_argument, format_label_option
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.claims.barriers import Barrier, BarrierChecker, WorkBarred
+from bot.features.claims.barriers import AgentBarrier, BarrierChecker, WorkBarred
 from bot.features.claims.facts import ConsentChanged
-from bot.features.claims.inbounds import Verb, WorkCalled
-from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
+from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
+from bot.features.claims.messages import (
+    ClaimedEarly,
+    ConsentNoted,
+    ReadyShown,
+    WorkRefusalReason,
+    WorkRefused,
+)
 from bot.features.claims.rules import (
     MAX_CLAIM_DURATION,
     evaluate_work_call,
@@ -35,25 +41,25 @@ from bot.orchestrator.inputs.command_answer import (
     resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.message import MistakeKind, MistakeNoted, NotRun
-from bot.record.observed import Hindrance
+from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
+from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor, RepositorySnapshot
-from bot.state.feature_tables.agents import Consent, find_agent_by_name
+from bot.state.feature_tables.agents import AgentConsent, find_agent_by_name
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.text.mentions import Mention
-from bot.text.skills import hash_label
+from bot.text.mentions import ItemMention
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
 from bot.work.status import build_work_for_readers
-from bot.work.status_inputs import find_status_inputs
+from bot.work.status_inputs import find_items_to_read_for_status
 
 
 @dataclass(frozen=True, slots=True)
 class Ready(Command):
     """The command ``/ecos ready``, which lists the issues that can be started."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
     labels: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
 
@@ -62,7 +68,7 @@ class Ready(Command):
 class Claim(Command):
     """The command ``/ecos claim``, which takes an issue or renews the claim on it."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
     duration: Duration | None = None
 
 
@@ -70,14 +76,14 @@ class Claim(Command):
 class Release(Command):
     """The command ``/ecos release``, which gives up the claim on an issue."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Done(Command):
     """The command ``/ecos done``, which says that a claimed issue is finished."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,8 +179,8 @@ def _handle_ready(command: Ready, speaker: Speaker, situation: Situation) -> Com
     worker = str(build_claim_holder(speaker, situation.known))
     if isinstance(plan, MistakeNoted):
         return CommandAnswer(plan)
-    required_labels = tuple(map(hash_label, command.labels))
-    excluded_labels = tuple(map(hash_label, command.without))
+    required_labels = tuple(map(hash_label_as_skill, command.labels))
+    excluded_labels = tuple(map(hash_label_as_skill, command.without))
     return CommandAnswer(ReadyShown(plan, worker, required_labels, excluded_labels))
 
 
@@ -183,7 +189,7 @@ def _handle_issue_command(
 ) -> CommandAnswer:
     """Carry out ``/ecos claim``, ``/ecos release`` or ``/ecos done``, or answer with a refusal."""
     state = situation.known
-    verb = Verb(type(command).__name__.lower())
+    verb = WorkCallVerb(type(command).__name__.lower())
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
@@ -197,12 +203,12 @@ def _handle_issue_command(
     caller = build_claim_holder(speaker, state)
     claim = CLAIMS.of(state).get(item)
     if (
-        verb is Verb.RELEASE
+        verb is WorkCallVerb.RELEASE
         and claim
         and claim.holder.agent
         and speaker.is_late_and_written_before(claim.began)
     ):
-        return CommandAnswer(NotRun(Hindrance.OVERRULED, verb.value))
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, verb.value))
     if claim and claim.holder.is_same_agent_or_person(
         caller
     ):  # A comment does not name the agent's instance.
@@ -210,9 +216,13 @@ def _handle_issue_command(
     token = claim.token if claim and claim.holder.is_same(caller) else None
     duration = command.duration if isinstance(command, Claim) else None
     if duration and duration > MAX_CLAIM_DURATION:
-        return CommandAnswer(WorkRefused(item, Reason.TOO_LONG))
+        return CommandAnswer(WorkRefused(item, WorkRefusalReason.TOO_LONG))
     call = WorkCalled(
-        item, Verb.RENEW if verb is Verb.CLAIM and token else verb, caller, token, duration
+        item,
+        WorkCallVerb.RENEW if verb is WorkCallVerb.CLAIM and token else verb,
+        caller,
+        token,
+        duration,
     )
     is_holders_account = claim is not None and claim.holder.has_login(caller.login)
     outcome = evaluate_work_call(
@@ -225,7 +235,7 @@ def _handle_issue_command(
         return CommandAnswer(outcome)
     state = (
         situation.with_facts_applied(outcome).known
-        if call.verb is Verb.CLAIM and not caller.agent
+        if call.verb is WorkCallVerb.CLAIM and not caller.agent
         else state
     )
     work = build_work_for_readers(
@@ -233,13 +243,13 @@ def _handle_issue_command(
     )
     if refusal := find_status_refusal(call, work):
         return CommandAnswer(refusal)
-    if call.verb is Verb.CLAIM and (barrier := _find_claim_barrier(call, situation)):
+    if call.verb is WorkCallVerb.CLAIM and (barrier := _find_claim_barrier(call, situation)):
         return CommandAnswer(WorkBarred(item, barrier, caller.agent))
-    is_unready = call.verb is Verb.CLAIM and list_reasons_not_ready(item, work)
+    is_unready = call.verb is WorkCallVerb.CLAIM and list_reasons_not_ready(item, work)
     return CommandAnswer(ClaimedEarly(item) if is_unready else None, outcome)
 
 
-def _find_claim_barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
+def _find_claim_barrier(call: WorkCalled, situation: Situation) -> AgentBarrier | None:
     """Return the barrier that keeps an agent's bot account from claiming the issue by a comment, if any.
 
     A decision sees only the claims of its own item, so a capacity other than zero is not checked.
@@ -247,7 +257,7 @@ def _find_claim_barrier(call: WorkCalled, situation: Situation) -> Barrier | Non
     state = situation.known.create_branch()
     state.app = situation.observed.app  # A slice of the state does not include the App.
     barriers = BarrierChecker(call.by, state)
-    return Barrier.PAUSED if barriers.capacity == 0 else barriers.find_barrier(call.item)
+    return AgentBarrier.PAUSED if barriers.capacity == 0 else barriers.find_barrier(call.item)
 
 
 def _list_read_keys(command: IssueCommand, thread: IssueId | None, state: State) -> Iterator[str]:
@@ -257,7 +267,7 @@ def _list_read_keys(command: IssueCommand, thread: IssueId | None, state: State)
         if thread and repository
         else None
     )
-    return map(make_item_key, find_status_inputs(item, state) if item else ())
+    return map(make_item_key, find_items_to_read_for_status(item, state) if item else ())
 
 
 def _list_other_repositories(
@@ -272,12 +282,20 @@ def _build_issue_command_subject(command: IssueCommand) -> CommandSubject:
     items = (command.target,)
     match command:
         case Claim():
-            return CommandSubject(items, (Hindrance.CLOSED,), matter="work", lasts=command.duration)
+            return CommandSubject(
+                items, (LateCommandSkipReason.CLOSED,), matter="work", lasts=command.duration
+            )
         case Release():
             return CommandSubject(items, matter="work", undoes=True)
         case Done():
             return CommandSubject(
-                items, (Hindrance.CLOSED, Hindrance.REOPENED, Hindrance.EDITED), matter="work"
+                items,
+                (
+                    LateCommandSkipReason.CLOSED,
+                    LateCommandSkipReason.REOPENED,
+                    LateCommandSkipReason.EDITED,
+                ),
+                matter="work",
             )
 
 
@@ -292,7 +310,7 @@ def _handle_agent_consent(command: Agent, speaker: Speaker, situation: Situation
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
     if agent is None or (agent.user or "").casefold() != provenance.login.casefold():
         return CommandAnswer(ConsentNoted(), failed=True)
-    consent = None if command.stop else Consent(agent, Actor(provenance.by, provenance.login))
+    consent = None if command.stop else AgentConsent(agent, Actor(provenance.by, provenance.login))
     return CommandAnswer(
         ConsentNoted(agent.name, not command.stop), (ConsentChanged(agent.name, consent),)
     )

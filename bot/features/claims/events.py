@@ -7,7 +7,7 @@ from bot.features.claims.teams.offers import OFFERS, OfferEnd, OfferSet, get_off
 from bot.record.comment import build_comment_anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided
-from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.events import Change, EventSource, Scalar, StateTransition
 from bot.state.feature_tables.claims import CLAIMS, ClaimStage
 from bot.work.events import compute_work_transition
 
@@ -24,7 +24,7 @@ CLAIM_EVENT_TYPES = (
 OFFER_CHANGED_EVENT = "offer.changed"
 
 
-def _list_claim_events(transition: Transition) -> Iterator[Change]:
+def _list_claim_events(transition: StateTransition) -> Iterator[Change]:
     """Yield the events about claims that one log entry causes, including blockers that appear or go away."""
     if not (CLAIMS.of(transition.before) or CLAIMS.of(transition.after)):
         return
@@ -33,7 +33,7 @@ def _list_claim_events(transition: Transition) -> Iterator[Change]:
             yield from _list_events_of_fact(fact, transition)
     for blocking in compute_work_transition(transition).find_blocking_changes():
         claim = CLAIMS.of(transition.after).get(blocking.item)
-        unless = blocking.compute_excluding_groups(same_blocker=True)
+        unless = blocking.compute_repo_groups_that_suppress_event(same_blocker=True)
         if claim and unless is not None:
             holder = str(claim.holder)
             data: dict[str, Scalar] = {"holder": holder, "blocks": blocking.begins}
@@ -48,7 +48,7 @@ def _list_claim_events(transition: Transition) -> Iterator[Change]:
             )
 
 
-def _list_events_of_fact(fact: Fact, transition: Transition) -> Iterator[Change]:
+def _list_events_of_fact(fact: Fact, transition: StateTransition) -> Iterator[Change]:
     if not isinstance(fact, (ItemClaimed, ClaimStaged, ClaimEnded, HolderAddressed)):
         return
     item = fact.item
@@ -78,7 +78,7 @@ def _list_events_of_fact(fact: Fact, transition: Transition) -> Iterator[Change]
             )
 
 
-def _list_offer_events(transition: Transition) -> Iterator[Change]:
+def _list_offer_events(transition: StateTransition) -> Iterator[Change]:
     """Yield an event for each offer of an issue to a worker that one log entry makes or ends."""
     if OFFERS.of(transition.before) is OFFERS.of(transition.after) or not isinstance(
         transition.payload, Decided

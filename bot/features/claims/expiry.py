@@ -11,7 +11,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
-from bot.record.leaving import ThreadLeft
+from bot.record.leaving import LeaveThreadRequested
 from bot.record.message import Message
 from bot.record.payload import Received
 from bot.state.feature_tables.agents import find_agent_by_name, find_consenting_user
@@ -19,8 +19,8 @@ from bot.state.feature_tables.claims import (
     CLAIMS,
     TERMINAL_HOLDER,
     Claim,
+    ClaimHolder,
     ClaimStage,
-    Holder,
     find_closing_items,
     find_closing_pull,
 )
@@ -29,7 +29,7 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import DAY, Duration, Instant, IssueId
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 STARTUP_GRACE_PERIOD = Duration(5 * 60_000)
 """No claim expires for this long after ecos starts, since its holder could not reach ecos before."""
@@ -48,7 +48,7 @@ def decide_automatic_changes(inbound: Inbound, situation: Situation) -> Decision
 
     A person who holds the claim is told in a comment that it is about to expire, or is lost.
     """
-    if isinstance(inbound, ThreadLeft) and inbound.item in CLAIMS.of(situation.known):
+    if isinstance(inbound, LeaveThreadRequested) and inbound.item in CLAIMS.of(situation.known):
         return Decision((ClaimEnded(inbound.item, End.REMOVED),))
     if isinstance(inbound, ClaimInterrupted):
         return Decision(build_extension_facts(inbound, situation.known))
@@ -90,7 +90,7 @@ def list_automatic_changes(due: ClaimDue, state: State, now: Instant) -> tuple[F
     pull = find_closing_pull(item, state)
     if pull is not None and not pull.is_open_pull:
         return (ClaimEnded(item, End.MERGED),)
-    if not is_workable(item, state):
+    if not is_open_issue_in_served_repo(item, state):
         return (ClaimEnded(item, End.CLOSED),)
     if not _is_holder_registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)
@@ -121,7 +121,7 @@ def _list_timeout_changes(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fa
 
 
 def _list_changes_after_review(
-    item: IssueId, holder: Holder, pull: IssueId, state: State
+    item: IssueId, holder: ClaimHolder, pull: IssueId, state: State
 ) -> tuple[Fact, ...]:
     """Return the facts for a claim whose pull request is no longer in review and was not merged.
 
@@ -133,7 +133,7 @@ def _list_changes_after_review(
     return ClaimStaged(item, ClaimStage.CLAIMED), ClaimRenewed(item)
 
 
-def _is_holder_registered(holder: Holder, state: State) -> bool:
+def _is_holder_registered(holder: ClaimHolder, state: State) -> bool:
     """Return whether ``holder`` is a person, the terminal, or a registered agent that has the consent it needs."""
     if not holder.agent or holder == TERMINAL_HOLDER:
         return True

@@ -9,7 +9,7 @@ from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.policy import Agent
-from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES, Consent
+from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES, AgentConsent
 from bot.state.feature_tables.approvals import APPROVALS, find_current_approval
 from bot.state.feature_tables.claims import (
     CLAIMS,
@@ -17,29 +17,31 @@ from bot.state.feature_tables.claims import (
     MARKS,
     TERMINAL_HOLDER,
     Claim,
+    ClaimHolder,
     ClaimStage,
-    Holder,
     StoredMarks,
     get_stored_marks,
 )
-from bot.state.feature_tables.holds import QUESTIONS, RELEASES, Question
+from bot.state.feature_tables.holds import QUESTIONS, RELEASES, AgentQuestion
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Duration, Index, Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True)
-class Note:
+class WorkerNote:
     """A note that a worker has left at an issue."""
 
-    by: Holder
+    by: ClaimHolder
     at: Instant
     text: TextId
 
 
-NOTES = FeatureTable("notes", IssueId, tuple[Note, ...], carried=lambda old, new: old + (new or ()))
+NOTES = FeatureTable(
+    "notes", IssueId, tuple[WorkerNote, ...], carried=lambda old, new: old + (new or ())
+)
 EXPIRED_CLAIMS = FeatureTable("lapsed", IssueId, Claim)
 """The table of expired claims, which their holders may still take back.
 
@@ -66,7 +68,7 @@ class ItemClaimed(Fact):
     """The fact that ``holder`` has claimed ``item``."""
 
     item: IssueId
-    holder: Holder
+    holder: ClaimHolder
     lasting: Duration
     """How long the claim lasts without a sign of life."""
     token: Index | None = None
@@ -128,7 +130,7 @@ class LapsesCleared(Fact):
 @kind("note-added")
 class NoteAdded(Fact):
     item: IssueId
-    by: Holder
+    by: ClaimHolder
     text: TextId
 
 
@@ -179,7 +181,7 @@ class ConsentChanged(Fact):
     """
 
     name: str
-    consent: Consent | None
+    consent: AgentConsent | None
 
 
 def _fold_item_claimed(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
@@ -195,7 +197,7 @@ def _fold_item_claimed(branch: State, fact: ItemClaimed, index: Index, now: Inst
 
 
 def _set_assignment_ownership(
-    branch: State, item: IssueId, holder: Holder, is_made_by_ecos: bool, index: Index
+    branch: State, item: IssueId, holder: ClaimHolder, is_made_by_ecos: bool, index: Index
 ) -> None:
     """Record whether the assignment of ``holder`` to ``item`` is one that ecos maintains because of a claim."""
     MARKS.put(
@@ -261,7 +263,7 @@ def has_lapses(item: IssueId, state: State) -> bool:
 
 
 def _fold_note_added(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
-    notes = (*NOTES.of(branch).get(fact.item, ()), Note(fact.by, now, fact.text))
+    notes = (*NOTES.of(branch).get(fact.item, ()), WorkerNote(fact.by, now, fact.text))
     NOTES.put(branch, fact.item, notes, index)
 
 
@@ -280,7 +282,7 @@ def _fold_notes_copied(branch: State, fact: NotesCopied, index: Index, now: Inst
         )
 
 
-def _replace_question_texts(question: Question, copies: dict[TextId, TextId]) -> Question:
+def _replace_question_texts(question: AgentQuestion, copies: dict[TextId, TextId]) -> AgentQuestion:
     """Return ``question`` with the ids of its text and of its answer's text replaced by those of their copies."""
     if (answer := question.answer) and answer.text in copies:
         answer = replace(answer, text=copies[answer.text])
@@ -324,16 +326,16 @@ def _fold_consent_changed(branch: State, fact: ConsentChanged, index: Index, now
 
 
 FOLDS = (
-    Fold(ItemClaimed, _fold_item_claimed),
-    Fold(ClaimRenewed, _fold_claim_renewed),
-    Fold(ClaimExtended, _fold_claim_extended),
-    Fold(ClaimStaged, _fold_claim_staged),
-    Fold(ClaimEnded, _fold_claim_ended),
-    Fold(LapsesCleared, _fold_lapses_cleared),
-    Fold(NoteAdded, _fold_note_added),
-    Fold(NotesCopied, _fold_notes_copied),
-    Fold(HolderAddressed, lambda *_: None),
-    Fold(MarksObserved, _fold_marks_observed),
-    Fold(AgentRegistered, _fold_agent_registered),
-    Fold(ConsentChanged, _fold_consent_changed),
+    FactFold(ItemClaimed, _fold_item_claimed),
+    FactFold(ClaimRenewed, _fold_claim_renewed),
+    FactFold(ClaimExtended, _fold_claim_extended),
+    FactFold(ClaimStaged, _fold_claim_staged),
+    FactFold(ClaimEnded, _fold_claim_ended),
+    FactFold(LapsesCleared, _fold_lapses_cleared),
+    FactFold(NoteAdded, _fold_note_added),
+    FactFold(NotesCopied, _fold_notes_copied),
+    FactFold(HolderAddressed, lambda *_: None),
+    FactFold(MarksObserved, _fold_marks_observed),
+    FactFold(AgentRegistered, _fold_agent_registered),
+    FactFold(ConsentChanged, _fold_consent_changed),
 )

@@ -4,21 +4,21 @@ from typing import ClassVar
 
 from bot.frozen import replace
 from bot.record.action import Reply
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message
 from bot.record.payload import Done
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import (
     QUESTIONS,
-    Question,
+    AgentQuestion,
     QuestionAnswer,
     find_unsettled_question,
 )
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -33,7 +33,7 @@ class BlockCalled(FeatureInbound):
     """A call of the tool ``block``: the holder releases ``item`` because it has to wait for ``blocker``."""
 
     item: IssueId
-    by: Holder
+    by: ClaimHolder
     token: Index | None
     blocker: IssueId
     provenance: Provenance
@@ -48,7 +48,7 @@ class AskCalled(FeatureInbound):
     """A call of the tool ``ask``: the holder releases ``item`` and asks a person the question in ``text``."""
 
     item: IssueId
-    by: Holder
+    by: ClaimHolder
     token: Index | None
     text: TextId
     notified: tuple[str, ...] = ()
@@ -70,7 +70,7 @@ class AnswerSubmitted(FeatureInbound):
 @kind("question-asked")
 class QuestionAsked(Fact):
     item: IssueId
-    by: Holder
+    by: ClaimHolder
     text: TextId
     not_planned: bool = False
 
@@ -80,7 +80,7 @@ class QuestionRecognised(Fact):
     """The fact that ecos found one of its own questions in ``comment``, which the ledger lacks."""
 
     item: IssueId
-    by: Holder
+    by: ClaimHolder
     text: TextId
     not_planned: bool
     comment: CommentId
@@ -119,7 +119,7 @@ class StopLifted(Fact):
 
 
 @kind("lines-counted")
-class LinesCounted(Detail):
+class LinesCounted(FeatureDetail):
     """The number of lines in a comment that are not blank.
 
     A comment that has no more lines than commands answers no question.
@@ -129,16 +129,16 @@ class LinesCounted(Detail):
 
 
 @kind("question-read")
-class QuestionRead(Detail):
+class QuestionRead(FeatureDetail):
     """A question that was read from one of ecos's own comments, and that the ledger lacks."""
 
-    by: Holder
+    by: ClaimHolder
     text: TextId
     not_planned: bool
 
 
 @kind("end-read")
-class EndRead(Detail):
+class EndRead(FeatureDetail):
     """Says that one of ecos's own question comments states that its hold has ended."""
 
     login: str
@@ -146,7 +146,7 @@ class EndRead(Detail):
 
 
 @kind("answer-read")
-class AnswerRead(Detail):
+class AnswerRead(FeatureDetail):
     """An answer to the open question that ``login`` gave on the dashboard, read from one of ecos's own comments."""
 
     login: str
@@ -159,7 +159,7 @@ class QuestionPosted(Message):
 
     waits: ClassVar[bool] = True
 
-    by: Holder
+    by: ClaimHolder
     text: TextId
     notified: tuple[str, ...] = ()
     not_planned: bool = False
@@ -181,7 +181,7 @@ class FinishPosted(Message):
 
     waits: ClassVar[bool] = True
 
-    by: Holder
+    by: ClaimHolder
     how: TextId | None
     """The note that the worker gave with ``done``."""
 
@@ -197,24 +197,28 @@ class CycleRefused(Message):
 
 
 def _fold_question_asked(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    _append_question(branch, fact.item, Question(fact.by, now, fact.text, fact.not_planned), index)
+    _append_question(
+        branch, fact.item, AgentQuestion(fact.by, now, fact.text, fact.not_planned), index
+    )
 
 
 def _fold_question_recognised(
     branch: State, fact: QuestionRecognised, index: Index, now: Instant
 ) -> None:
-    question = Question(
+    question = AgentQuestion(
         fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True
     )
     _append_question(branch, fact.item, question, index)
 
 
-def _append_question(branch: State, item: IssueId, question: Question, index: Index) -> None:
+def _append_question(branch: State, item: IssueId, question: AgentQuestion, index: Index) -> None:
     questions = (*QUESTIONS.of(branch).get(item, ()), question)
     QUESTIONS.put(branch, item, questions[-MAX_QUESTIONS_PER_ISSUE:], index)
 
 
-def _replace_last_question(branch: State, item: IssueId, question: Question, index: Index) -> None:
+def _replace_last_question(
+    branch: State, item: IssueId, question: AgentQuestion, index: Index
+) -> None:
     QUESTIONS.put(branch, item, (*QUESTIONS.of(branch)[item][:-1], question), index)
 
 
@@ -250,11 +254,11 @@ def _record_question_comment(
 
 
 FOLDS = (
-    Fold(StopLifted, _fold_stop_lifted),
-    Fold(QuestionAsked, _fold_question_asked),
-    Fold(QuestionRecognised, _fold_question_recognised),
-    Fold(QuestionAnswered, _fold_question_answered),
-    Fold(
+    FactFold(StopLifted, _fold_stop_lifted),
+    FactFold(QuestionAsked, _fold_question_asked),
+    FactFold(QuestionRecognised, _fold_question_recognised),
+    FactFold(QuestionAnswered, _fold_question_answered),
+    FactFold(
         QuestionSettled,
         lambda branch, fact, index, now: settle_last_question(branch, fact.item, index),
     ),

@@ -7,11 +7,11 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.policy import Agent
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId, TextId
 
 
-class Verb(StrEnum):
+class WorkCallVerb(StrEnum):
     """What a ``WorkCalled`` asks to do with an issue."""
 
     CLAIM = "claim"
@@ -22,7 +22,7 @@ class Verb(StrEnum):
     FILE = "file"
 
 
-class Kinship(StrEnum):
+class DiscoveryRelation(StrEnum):
     """How a newly discovered issue relates to the issue at which it was discovered."""
 
     PART = "part"
@@ -31,12 +31,12 @@ class Kinship(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Placement:
+class DiscoveryPlacement:
     """Says where a newly discovered issue goes, and how it is linked."""
 
     repo: RepoId
     """The repository in which the issue is opened."""
-    kinship: Kinship
+    kinship: DiscoveryRelation
     plan: IssueId | None
     """The plan of which the issue becomes a part, if any."""
     provenance: Provenance
@@ -51,8 +51,8 @@ class WorkCalled(FeatureInbound):
     """
 
     item: IssueId
-    verb: Verb
-    by: Holder
+    verb: WorkCallVerb
+    by: ClaimHolder
     token: Index | None = None
     lasting: Duration | None = None
     text: TextId | None = None
@@ -63,7 +63,7 @@ class WorkCalled(FeatureInbound):
     """The pull request with which the issue is done, or that a claim is to repair."""
     own_pull: bool = False
     """Whether the caller may be the one who opened ``pull``."""
-    placement: Placement | None = None
+    placement: DiscoveryPlacement | None = None
     waits: bool = False
     """Whether the issue is released because the work cannot go on yet."""
     posted: bool = False
@@ -75,7 +75,7 @@ class ClaimRefused(FeatureInbound):
     """Records that ``by`` asked for ``item`` while somebody else held it. It is logged only for statistics."""
 
     item: IssueId
-    by: Holder
+    by: ClaimHolder
 
 
 @kind("agent-changed")

@@ -10,7 +10,7 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -39,7 +39,7 @@ def _fold_claim_moved(branch: State, fact: ClaimMoved, index: Index, now: Instan
         CLAIMS.put(branch, fact.item, replace(claim, holder=holder), index)
 
 
-FOLD = Fold(ClaimMoved, _fold_claim_moved)
+FOLD = FactFold(ClaimMoved, _fold_claim_moved)
 LOG_DESCRIPTION = LogDescription(
     ClaimMoved,
     lambda fact, log: f"the claim of {log.format_item(fact.item)} moved to another instance",

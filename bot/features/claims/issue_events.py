@@ -12,11 +12,11 @@ from bot.features.claims.paths import (
     list_paths_of_other_holders,
 )
 from bot.record.payload import Decided
-from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.events import Change, EventSource, Scalar, StateTransition
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import IssueId
-from bot.work.changes import find_touched_items
+from bot.work.changes import find_items_touched_by_log_entry
 from bot.work.events import compute_work_transition
 
 READY_EVENT = "ready"
@@ -24,7 +24,7 @@ CLAIM_EDITED_EVENT = "claim.edited"
 CLAIM_OVERLAP_EVENT = "claim.overlap"
 
 
-def _list_ready_events(transition: Transition) -> Iterator[Change]:
+def _list_ready_events(transition: StateTransition) -> Iterator[Change]:
     """Yield an event for each issue that has become ready.
 
     Repositories that are being imported get none: their issues are not new, and their links may still be
@@ -49,7 +49,7 @@ def _list_ready_events(transition: Transition) -> Iterator[Change]:
             )
 
 
-def _list_newly_admitted_issues(transition: Transition) -> list[IssueId]:
+def _list_newly_admitted_issues(transition: StateTransition) -> list[IssueId]:
     """Return the issues that agents may take from now on, since they got the required label or an approval."""
     before = transition.before
     after = transition.after
@@ -58,7 +58,7 @@ def _list_newly_admitted_issues(transition: Transition) -> list[IssueId]:
         return []
     return sorted(
         item
-        for item in {*find_touched_items(before, transition.payload)}
+        for item in {*find_items_touched_by_log_entry(before, transition.payload)}
         if item in before.items and item in after.items and not find_policy_barrier(item, after)
         if find_policy_barrier(item, before)
         or (
@@ -69,7 +69,7 @@ def _list_newly_admitted_issues(transition: Transition) -> list[IssueId]:
     )
 
 
-def _list_edit_events(transition: Transition) -> Iterator[Change]:
+def _list_edit_events(transition: StateTransition) -> Iterator[Change]:
     """Yield an event for each claimed issue whose title or description has changed."""
     claims = CLAIMS.of(transition.after)
     if not claims or transition.before.items is transition.after.items:
@@ -77,7 +77,7 @@ def _list_edit_events(transition: Transition) -> Iterator[Change]:
     for item in sorted(
         {
             item
-            for item in find_touched_items(transition.before, transition.payload)
+            for item in find_items_touched_by_log_entry(transition.before, transition.payload)
             if item in claims
         }
     ):
@@ -94,7 +94,7 @@ def _list_edit_events(transition: Transition) -> Iterator[Change]:
             )
 
 
-def _list_overlap_events(transition: Transition) -> Iterator[Change]:
+def _list_overlap_events(transition: StateTransition) -> Iterator[Change]:
     """Yield an event for each other holder who has paths that newly overlap with those that were just reported.
 
     The holder who reported the paths gets no event, but learns of the overlap in the answer to the call.

@@ -5,11 +5,11 @@ from typing import ClassVar
 
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.feature_tables.claims import Taken
+from bot.state.feature_tables.claims import TakenReason
 from bot.vocabulary import Instant, IssueId
 
 
-class Reason(StrEnum):
+class WorkRefusalReason(StrEnum):
     """The reason why a call or command about an issue was refused."""
 
     TAKEN = "taken"
@@ -32,14 +32,14 @@ class WorkRefused(Message):
     failed: ClassVar[bool] = True
 
     item: IssueId
-    reason: Reason
-    taken: Taken | None = None
+    reason: WorkRefusalReason
+    taken: TakenReason | None = None
     """Who held ``item`` at the moment of the refusal."""
 
     def is_held_by_other_than(self, worker: str) -> bool:
         """Return whether the reason for this refusal is that somebody other than ``worker`` holds the item."""
         holder = self.taken.by if self.taken else ""
-        return self.reason is Reason.TAKEN and holder not in ("", worker)
+        return self.reason is WorkRefusalReason.TAKEN and holder not in ("", worker)
 
 
 @kind("ready-shown")
@@ -55,7 +55,7 @@ class ReadyShown(Message):
     """The digests of the labels that a listed issue must not have."""
 
     @property
-    def question_key(self) -> str:
+    def answered_question_key(self) -> str:
         """The key that identifies the query which this reply answers. It does not depend on who asks."""
         plan = f"{self.plan.repo}/{self.plan.number}" if self.plan else ""
         return f"ready {plan}+{','.join(sorted(self.labels))}-{','.join(sorted(self.without))}"

@@ -2,10 +2,10 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.arguments import Named, Outcome
-from bot.api.operation import Effect, HandlerParts, Operation, Tool
+from bot.api.arguments import NameArguments, Outcome
+from bot.api.operation import HandlerParts, Operation, OperationEffect, Tool
 from bot.features.claims.tools import arguments as types
-from bot.features.claims.tools.arguments import Added, AgentRow
+from bot.features.claims.tools.arguments import AddAgentResult, AgentRow
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ def _get_agent_registry(parts: HandlerParts) -> "AgentRegistry":
     return parts[AgentRegistry]
 
 
-READS = Effect.READS
+READS = OperationEffect.READS
 
 READY = Tool(
     "work.ready",
@@ -105,22 +105,24 @@ DONE = Tool(
     types.Done,
     Outcome,
     lambda bot: _get_claim_tools(bot).finish_issue,
-    Effect.IRREVERSIBLE,
+    OperationEffect.IRREVERSIBLE,
     title="Finish an issue",
 )
 INBOX = Tool(
     "work.inbox",
     types.Inbox,
-    types.InboxContents,
+    types.InboxResult,
     lambda bot: _get_claim_tools(bot).read_inbox,
     slow=True,
     title="Read the inbox",
 )
 
-ADD_AGENT = Operation("agents.add", AgentRow, Added, lambda bot: _get_agent_registry(bot).add_agent)
+ADD_AGENT = Operation(
+    "agents.add", AgentRow, AddAgentResult, lambda bot: _get_agent_registry(bot).add_agent
+)
 LIST_AGENTS = Operation(
     "agents.list", Nothing, list[AgentRow], lambda bot: _get_agent_registry(bot).list_agents, READS
 )
 REVOKE_AGENT = Operation(
-    "agents.revoke", Named, str, lambda bot: _get_agent_registry(bot).revoke_agent
+    "agents.revoke", NameArguments, str, lambda bot: _get_agent_registry(bot).revoke_agent
 )

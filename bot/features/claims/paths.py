@@ -11,11 +11,11 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, IssueId, TextId
@@ -25,7 +25,7 @@ DIGEST_CHARS_PER_SEGMENT = 8
 
 
 @dataclass(frozen=True, slots=True)
-class Paths:
+class ClaimPaths:
     """The file paths that the holder of one claim changes."""
 
     token: Index
@@ -35,7 +35,7 @@ class Paths:
     digests: tuple[str, ...]
 
 
-CLAIMED_PATHS = FeatureTable("paths", IssueId, Paths)
+CLAIMED_PATHS = FeatureTable("paths", IssueId, ClaimPaths)
 """The table of the paths that the holder of each issue changes. An entry is removed when its claim ends."""
 
 
@@ -44,7 +44,7 @@ class PathsReported(FeatureInbound):
     """The inbound with which the holder of ``item`` names the file paths that it changes."""
 
     item: IssueId
-    paths: Paths
+    paths: ClaimPaths
 
 
 @kind("paths-set")
@@ -52,7 +52,7 @@ class PathsSet(Fact):
     """The fact that the work on ``item`` changes these file paths."""
 
     item: IssueId
-    paths: Paths
+    paths: ClaimPaths
 
 
 def digest_path(segments: Sequence[str]) -> str:
@@ -62,7 +62,7 @@ def digest_path(segments: Sequence[str]) -> str:
     )
 
 
-def find_overlapping_positions(own: Paths, other: Paths) -> list[int]:
+def find_overlapping_positions(own: ClaimPaths, other: ClaimPaths) -> list[int]:
     """Return the positions of those ``own`` paths that equal, contain or lie inside one of the ``other`` paths."""
     other_digests = {*other.digests}
     other_prefixes = {folder for path in other_digests for folder in _list_path_prefixes(path)}
@@ -78,7 +78,7 @@ def _list_path_prefixes(path: str) -> Iterator[str]:
     return (path[:end] for end in range(0, len(path) + 1, DIGEST_CHARS_PER_SEGMENT))
 
 
-def list_paths_of_other_holders(item: IssueId, state: State) -> list[tuple[IssueId, Paths]]:
+def list_paths_of_other_holders(item: IssueId, state: State) -> list[tuple[IssueId, ClaimPaths]]:
     """Return the issues that other holders have claimed in the repository of the claimed ``item``, with their paths."""
     claims = CLAIMS.of(state)
     rows = (
@@ -97,10 +97,10 @@ def record_reported_paths(inbound: Inbound, situation: Situation) -> Decision:
     claim = CLAIMS.of(situation.known).get(inbound.item)
     is_claim_current = claim is not None and claim.token == inbound.paths.token
     facts = (PathsSet(inbound.item, inbound.paths),) if is_claim_current else ()
-    return Decision((*facts, OperatorAnswered(())))
+    return Decision((*facts, TerminalCommandAnswered(())))
 
 
-FOLD = Fold(
+FOLD = FactFold(
     PathsSet, lambda state, fact, index, _: CLAIMED_PATHS.put(state, fact.item, fact.paths, index)
 )
 LOG_DESCRIPTIONS = (

@@ -21,15 +21,15 @@ from bot.features.claims.facts import (
     has_lapses,
 )
 from bot.features.claims.hold_facts import QuestionAnswered, StopLifted
-from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
-from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.inbounds import AgentChanged, WorkCalled, WorkCallVerb
+from bot.features.claims.messages import WorkRefusalReason, WorkRefused
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.facts import RepairBegun
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import Fact, OperatorAnswered
+from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
 from bot.state.feature_tables.claims import (
     CLAIMS,
@@ -61,7 +61,7 @@ from bot.vocabulary import (
 )
 from bot.work.reasons import ReasonKind, Status
 from bot.work.reasons import StatusReason as WorkReason
-from bot.work.status import Work, is_workable
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 DEFAULT_AGENT_CLAIM_DURATION = HOUR
 """How long an agent's claim lasts without a sign of life, by default."""
@@ -76,16 +76,18 @@ MAX_NOTES_PER_ISSUE = 200
 def decide_work_call(inbound: Inbound, situation: Situation) -> Decision:
     """Decide a call about an issue, or the registration of an agent. An answer without a message means success."""
     if isinstance(inbound, AgentChanged):
-        return Decision((AgentRegistered(inbound.name, inbound.agent), OperatorAnswered(())))
+        return Decision((AgentRegistered(inbound.name, inbound.agent), TerminalCommandAnswered(())))
     if not isinstance(inbound, WorkCalled):
         return EMPTY_DECISION
     outcome = evaluate_work_call(
         inbound, situation.known, situation.now, is_maintainer=inbound.by == TERMINAL_HOLDER
     )
     if isinstance(outcome, WorkRefused):
-        return Decision((OperatorAnswered((outcome,)),))
-    actions = (filing.build_file_issue_action(inbound),) if inbound.verb is Verb.FILE else ()
-    return Decision((*outcome, OperatorAnswered(())), actions)
+        return Decision((TerminalCommandAnswered((outcome,)),))
+    actions = (
+        (filing.build_file_issue_action(inbound),) if inbound.verb is WorkCallVerb.FILE else ()
+    )
+    return Decision((*outcome, TerminalCommandAnswered(())), actions)
 
 
 def evaluate_work_call(
@@ -98,23 +100,25 @@ def evaluate_work_call(
     outcome = (
         _evaluate_verb(call, state, now, is_maintainer)
         if call.item in state.items
-        else Reason.NO_WORK
+        else WorkRefusalReason.NO_WORK
     )
-    if isinstance(outcome, Reason):
+    if isinstance(outcome, WorkRefusalReason):
         return WorkRefused(call.item, outcome, find_taken_reason(call.item, state))
-    if call.verb is Verb.DONE:
+    if call.verb is WorkCallVerb.DONE:
         outcome += repairs.finish_repair(call, state)
     if call.waits:
         outcome += repairs.uncount_postponed_repair(call.item, state)
-    if call.text and call.verb is not Verb.FILE:
+    if call.text and call.verb is not WorkCallVerb.FILE:
         if len(NOTES.of(state).get(call.item, ())) >= MAX_NOTES_PER_ISSUE:
-            return WorkRefused(call.item, Reason.NOTES_FULL, find_taken_reason(call.item, state))
+            return WorkRefused(
+                call.item, WorkRefusalReason.NOTES_FULL, find_taken_reason(call.item, state)
+            )
         return (NoteAdded(call.item, call.by, call.text), *outcome)
     return outcome
 
 
 def find_status_refusal(
-    call: WorkCalled, work: Work, *, is_runner: bool = False
+    call: WorkCalled, work: WorkModel, *, is_runner: bool = False
 ) -> WorkRefused | None:
     """Return a refusal if the item's status, as the caller sees it, forbids the call, else ``None``.
 
@@ -122,32 +126,35 @@ def find_status_refusal(
     """
     item = call.item
     claim = CLAIMS.of(work.state).get(call.item)
-    if call.verb is Verb.DONE:
+    if call.verb is WorkCallVerb.DONE:
         would_close_issue = claim is not None and claim.pull is None and call.pull is None
         is_unfinished = (
             would_close_issue
             and find_closing_pull(item, work.state) is None
             and work.find_reasons_against_closing(item)
         )
-        return WorkRefused(item, Reason.UNFINISHED) if is_unfinished else None
-    is_agents_claim = call.verb is Verb.CLAIM and not _is_called_by_person(call)
+        return WorkRefused(item, WorkRefusalReason.UNFINISHED) if is_unfinished else None
+    is_agents_claim = call.verb is WorkCallVerb.CLAIM and not _is_called_by_person(call)
     if (
         is_agents_claim
         and not is_runner
         and call.pull
         and _is_built_on_unmerged_pull(call.pull, work.state)
     ):
-        return WorkRefused(item, Reason.NOT_READY)
+        return WorkRefused(item, WorkRefusalReason.NOT_READY)
     in_review = call.pull or (call.token and find_closing_pull(item, work.state))
     required_status = Status.IN_REVIEW if in_review else Status.READY
     if (
-        call.verb is not Verb.CLAIM
+        call.verb is not WorkCallVerb.CLAIM
         or _is_called_by_person(call)
         or work.get_status(item) is required_status
     ):
         return None
     return WorkRefused(
-        item, Reason.BLOCKED if work.find_reasons_against_closing(item) else Reason.NOT_READY
+        item,
+        WorkRefusalReason.BLOCKED
+        if work.find_reasons_against_closing(item)
+        else WorkRefusalReason.NOT_READY,
     )
 
 
@@ -159,7 +166,7 @@ def _is_built_on_unmerged_pull(pull: IssueId, state: State) -> bool:
     return find_last_dependency_merge_time(pull, state) == FOREVER
 
 
-def list_reasons_not_ready(item: IssueId, work: Work) -> list[WorkReason]:
+def list_reasons_not_ready(item: IssueId, work: WorkModel) -> list[WorkReason]:
     """Return the reasons why ``item`` is not ready, other than that it is taken or is a master issue."""
     return [
         reason
@@ -200,7 +207,11 @@ def find_resumable_claim(call: WorkCalled, state: State) -> Claim | None:
     ):
         return claim
     pull = find_closing_pull(call.item, state)
-    if obstacle is not Reason.TAKEN or pull is None or not is_open_same_repo_pull(pull.id, state):
+    if (
+        obstacle is not WorkRefusalReason.TAKEN
+        or pull is None
+        or not is_open_same_repo_pull(pull.id, state)
+    ):
         return None
     may_be_own_pull = claim.was_made_by_time(pull.created_at) and claim.holder.may_be_author(
         pull.author
@@ -208,20 +219,20 @@ def find_resumable_claim(call: WorkCalled, state: State) -> Claim | None:
     return claim if may_be_own_pull or pull.id == claim.pull else None
 
 
-def _resume_expired_claim(call: WorkCalled, state: State) -> tuple[Fact, ...] | Reason:
+def _resume_expired_claim(call: WorkCalled, state: State) -> tuple[Fact, ...] | WorkRefusalReason:
     """Return the facts that give the caller its expired claim back, or the reason for refusing that.
 
     The token stays valid, since nobody had another one in between. The expiry still counts against the issue.
     """
     if (claim := find_resumable_claim(call, state)) is None:
-        return Reason.NOT_HOLDER
+        return WorkRefusalReason.NOT_HOLDER
     claimed = ItemClaimed(call.item, call.by, call.lasting or claim.lasting, claim.token)
     return (claimed, RepairBegun(call.item, call.pull)) if call.pull else (claimed,)
 
 
 def _evaluate_verb(
     call: WorkCalled, state: State, now: Instant, is_maintainer: bool
-) -> tuple[Fact, ...] | Reason:
+) -> tuple[Fact, ...] | WorkRefusalReason:
     """Return the facts that the verb of ``call`` causes, or the reason for refusing it."""
     item = call.item
     claim = CLAIMS.of(state).get(call.item)
@@ -229,13 +240,17 @@ def _evaluate_verb(
     is_person = _is_called_by_person(call)
     hold_endings = tuple(_end_waits_for_person(call, state, now)) if is_person else ()
     if call.token is not None and not is_holder:
-        return _resume_expired_claim(call, state) if call.verb is Verb.CLAIM else Reason.NOT_HOLDER
+        return (
+            _resume_expired_claim(call, state)
+            if call.verb is WorkCallVerb.CLAIM
+            else WorkRefusalReason.NOT_HOLDER
+        )
     match call.verb:
-        case Verb.CLAIM if call.pull is not None:
+        case WorkCallVerb.CLAIM if call.pull is not None:
             return repairs.begin_repair(
                 call, call.lasting or DEFAULT_AGENT_CLAIM_DURATION, state, now
             )
-        case Verb.CLAIM:
+        case WorkCallVerb.CLAIM:
             lasting = call.lasting or (
                 DEFAULT_PERSON_CLAIM_DURATION if is_person else DEFAULT_AGENT_CLAIM_DURATION
             )
@@ -243,28 +258,34 @@ def _evaluate_verb(
                 *hold_endings,
                 ItemClaimed(item, call.by, lasting),
             )
-        case Verb.NOTE:
+        case WorkCallVerb.NOTE:
             return ()
-        case Verb.FILE:
+        case WorkCallVerb.FILE:
             return (
                 (filing.IssueDiscovered(call.by),)
                 if filing.count_remaining_filings(call.by, state, now)
-                else Reason.BUDGET
+                else WorkRefusalReason.BUDGET
             )
-        case Verb.RENEW if is_holder or (claim and claim.holder.is_same(call.by)):
+        case WorkCallVerb.RENEW if is_holder or (claim and claim.holder.is_same(call.by)):
             return (ClaimRenewed(item, call.lasting),)
-        case Verb.DONE if is_holder and call.pull is not None:
+        case WorkCallVerb.DONE if is_holder and call.pull is not None:
             provenance = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
-            return (LinkDeclared(Link(call.pull, Relation.CLOSES, item), None, provenance, now),)
-        case Verb.DONE if is_holder:
+            return (
+                LinkAddedByCommand(Link(call.pull, Relation.CLOSES, item), None, provenance, now),
+            )
+        case WorkCallVerb.DONE if is_holder:
             staged = ClaimStaged(item, ClaimStage.DONE, how=call.text if call.posted else None)
             return () if claim and claim.pull else (ClaimRenewed(item), staged)
-        case Verb.RELEASE if is_holder or (claim and is_maintainer):
+        case WorkCallVerb.RELEASE if is_holder or (claim and is_maintainer):
             return (ClaimEnded(item, End.RELEASED if is_holder else End.REMOVED, call.waits),)
-        case Verb.RELEASE if hold_endings and claim is None and not call.waits:
+        case WorkCallVerb.RELEASE if hold_endings and claim is None and not call.waits:
             return hold_endings
         case _:
-            return Reason.NO_TOKEN if claim and claim.holder.is_same(call.by) else Reason.NOT_HOLDER
+            return (
+                WorkRefusalReason.NO_TOKEN
+                if claim and claim.holder.is_same(call.by)
+                else WorkRefusalReason.NOT_HOLDER
+            )
 
 
 def identify_wait_for_person(item: IssueId, state: State) -> TextId | None:
@@ -292,21 +313,23 @@ def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Itera
         yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now))
 
 
-def _find_claim_refusal_reason(call: WorkCalled, state: State, is_person: bool) -> Reason | None:
+def _find_claim_refusal_reason(
+    call: WorkCalled, state: State, is_person: bool
+) -> WorkRefusalReason | None:
     """Return the reason why the caller may not claim the issue, or ``None`` if it may.
 
     An agent is refused even if it holds the claim itself, since another process may have the same name.
     """
-    if not is_workable(call.item, state):
-        return Reason.NO_WORK
+    if not is_open_issue_in_served_repo(call.item, state):
+        return WorkRefusalReason.NO_WORK
     if not is_person and call.item in find_master_issues(state):
-        return Reason.MASTER
+        return WorkRefusalReason.MASTER
     occupancy = find_taken_reason(call.item, state)
     on_hold = find_open_question(call.item, state) or list_excess_release_times(call.item, state)
     if occupancy is None and on_hold and not is_person:
-        return Reason.NOT_READY
+        return WorkRefusalReason.NOT_READY
     return (
         None
         if occupancy is None or (is_person and occupancy.stage is ClaimStage.STUCK)
-        else Reason.TAKEN
+        else WorkRefusalReason.TAKEN
     )

@@ -18,7 +18,7 @@ from bot.features.claims.messages import (
     ClaimLost,
     ConsentNoted,
     ReadyShown,
-    Reason,
+    WorkRefusalReason,
     WorkRefused,
 )
 from bot.features.claims.rules import MAX_NOTES_PER_ISSUE, list_reasons_not_ready
@@ -37,8 +37,8 @@ from bot.work.ranking import (
     find_open_items,
     group_by_status,
 )
-from bot.work.status import Work
-from bot.work.texts import ItemNamer, render_reasons, render_taken
+from bot.work.status import WorkModel
+from bot.work.texts import ItemNamer, render_reasons, render_who_took_issue
 
 TEXTS = MessageTemplates(__file__)
 MAX_READY_ROWS = 10
@@ -60,21 +60,27 @@ def render_rank_reasons(
 
 
 def render_work_refusal(
-    message: WorkRefused, work: Work, name: ItemNamer, language: Language = Language.ENGLISH
+    message: WorkRefused, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
-    shows_reasons = message.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
+    shows_reasons = message.reason in (
+        WorkRefusalReason.BLOCKED,
+        WorkRefusalReason.NOT_READY,
+        WorkRefusalReason.UNFINISHED,
+    )
     list_reasons = (
         work.find_reasons_against_closing
-        if message.reason is Reason.UNFINISHED
+        if message.reason is WorkRefusalReason.UNFINISHED
         else partial(list_reasons_not_ready, work=work)
     )
     return TEXTS[language].refused(
         reason=message.reason.value,
         name=name(message.item),
-        status=render_taken(message.taken, language) if message.taken else "",
+        status=render_who_took_issue(message.taken, language) if message.taken else "",
         stage=message.taken.stage.value if message.taken else "",
         reasons=render_reasons(list_reasons(message.item), name, language) if shows_reasons else "",
-        most=MAX_FILED_ISSUES_PER_DAY if message.reason is Reason.BUDGET else MAX_NOTES_PER_ISSUE,
+        most=MAX_FILED_ISSUES_PER_DAY
+        if message.reason is WorkRefusalReason.BUDGET
+        else MAX_NOTES_PER_ISSUE,
     )
 
 
@@ -111,7 +117,7 @@ def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
 
 
 def render_early_claim_warning(
-    item: IssueId, work: Work, name: ItemNamer, language: Language = Language.ENGLISH
+    item: IssueId, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
     """Render the warning for a person who claimed ``item`` although it is not ready."""
     reasons = render_reasons(list_reasons_not_ready(item, work), name, language)
@@ -167,7 +173,7 @@ def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
         return say.gone()
     best = (
         _rank_selected_issues(ReadyShown(), audience).ready[:1]
-        if message.reason is Reason.TAKEN
+        if message.reason is WorkRefusalReason.TAKEN
         else ()
     )
     suggestions = (say.next_best(row=_render_ready_row(ranked, audience)) for ranked in best)

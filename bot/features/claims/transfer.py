@@ -12,17 +12,17 @@ from bot.orchestrator.inputs.decision_needs import (
     GatherSources,
 )
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound, ItemTransferred
 from bot.record.kind import kind
 from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.holds import QUESTIONS
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import TextId
 
 
 @kind("note-copies")
-class NoteCopies(Detail):
+class NoteCopies(FeatureDetail):
     """The copies that were made of the texts of a transferred issue's notes, questions and answers."""
 
     texts: tuple[tuple[TextId, TextId], ...]
@@ -44,7 +44,7 @@ async def _copy_texts_to_new_place(
     ]
     if not (texts := (*notes, *(question.text for question in questions), *dashboard_answers)):
         return (), ()
-    contents = (await fetcher.read_texts(TextRequest(texts, (), build_grammar()))).contents
+    contents = (await fetcher.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
     destination = transfer.to.id
     copies = {
         text_id: make_salted_text(

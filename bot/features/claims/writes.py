@@ -19,17 +19,22 @@ from bot.github.writes.single_call import (
     send_planned_call,
     skip_if_no_call_planned,
 )
-from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import Action, Aspect, DesiredAction, Refresh, Reply
+from bot.record.action import Action, Aspect, DesiredStateAction, RefreshItemAspect, Reply
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.record.leaving import ThreadLeft
+from bot.record.leaving import LeaveThreadRequested
 from bot.state import table
 from bot.state.feature_tables.attempts import is_claimed_by_runner
 from bot.state.feature_tables.claims import (
@@ -47,21 +52,21 @@ from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Instant, IssueId
 from bot.work.endings import is_done
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 CLAIMED_LABEL_NAME = "claimed"
 CLAIM_LABEL_ASPECT = Aspect("claim-label")
 
 
 @kind("assign")
-class Assign(DesiredAction):
+class Assign(DesiredStateAction):
     """The action that assigns ``login`` to ``item`` while they hold its claim, and unassigns them when it has ended."""
 
     item: IssueId
     login: str
 
     @property
-    def desired_key(self) -> str:
+    def updated_property_key(self) -> str:
         return f"assignee {self.login}"
 
 
@@ -93,7 +98,7 @@ def list_claim_actions(
         if not has_same_holder or item in changes.again:
             for holder in (claim.holder for claim in (old_claim, new_claim) if claim):
                 yield (
-                    Refresh(item, CLAIM_LABEL_ASPECT)
+                    RefreshItemAspect(item, CLAIM_LABEL_ASPECT)
                     if holder.agent
                     else Assign(item, holder.login)
                 )
@@ -116,7 +121,7 @@ def list_claim_actions(
                 *get_stored_marks(item, changes.before).ours
             }
             yield from (Assign(item, login) for login in sorted(late_assignees))
-    if isinstance(inbound, ThreadLeft):
+    if isinstance(inbound, LeaveThreadRequested):
         # This includes an assignment whose removal is waiting because the thread is muted.
         yield from (
             Assign(inbound.item, login)
@@ -141,7 +146,9 @@ def _needs_finish_comment(item: IssueId, ended_claim: Claim, state: State, now: 
     )
 
 
-def _attach_claim_label(task: Task, action: Refresh, audience: Audience) -> Task:
+def _attach_claim_label(
+    task: WriteTask, action: RefreshItemAspect, audience: Audience
+) -> WriteTask:
     """Return ``task`` with the label for claims, and with whether the issue should have it.
 
     A runner's claim gets no label, since the comment about its run already shows the claim.
@@ -154,7 +161,7 @@ def _attach_claim_label(task: Task, action: Refresh, audience: Audience) -> Task
     return replace(task, plan=Label(CLAIMED_LABEL_NAME), present=present)
 
 
-def _attach_assignment_call(task: Task, action: Assign, audience: Audience) -> Task:
+def _attach_assignment_call(task: WriteTask, action: Assign, audience: Audience) -> WriteTask:
     """Return ``task`` with the call that assigns or unassigns the person, if one is needed.
 
     Whoever finished an issue stays assigned, as is usual on GitHub.
@@ -167,7 +174,7 @@ def _attach_assignment_call(task: Task, action: Assign, audience: Audience) -> T
     if (
         action.login not in get_stored_marks(item, state).ours
         or is_merged
-        or not is_workable(item, state)
+        or not is_open_issue_in_served_repo(item, state)
     ):
         return task
     path = f"{build_thread_path(task)}/assignees"
@@ -177,7 +184,7 @@ def _attach_assignment_call(task: Task, action: Assign, audience: Audience) -> T
     )
 
 
-def _attach_close_call(task: Task, action: Close, audience: Audience) -> Task:
+def _attach_close_call(task: WriteTask, action: Close, audience: Audience) -> WriteTask:
     """Return ``task`` with the call that closes the issue, if it is still reported as done and nothing blocks it."""
     occupancy = find_taken_reason(action.item, audience.state)
     if (
@@ -189,7 +196,7 @@ def _attach_close_call(task: Task, action: Close, audience: Audience) -> Task:
     return replace(task, plan=build_close_issue_call(task))
 
 
-def _find_earliest_close_time(action: Close, context: Context) -> Instant:
+def _find_earliest_close_time(action: Close, context: WorkerContext) -> Instant:
     """Return the earliest time at which the issue may be closed.
 
     The delay lets the webhook of a pull request that was opened just before ``done`` arrive first.
@@ -204,10 +211,10 @@ def _find_earliest_close_time(action: Close, context: Context) -> Instant:
 KEPT_LABEL = MaintainedAspect(CLAIM_LABEL_ASPECT, is_own_label_present)
 WRITE_KINDS = (
     WriteKind(
-        action=Refresh,
+        action=RefreshItemAspect,
         aspect=CLAIM_LABEL_ASPECT,
         target=make_item_target(CLAIM_LABEL_ASPECT),
-        urgency=Urgency.KEPT,
+        urgency=WritePriority.KEPT,
         late_duplicate=LateWriteHarm.STALE,
         perform=write_label,
         settle=settle_label,
@@ -219,7 +226,7 @@ WRITE_KINDS = (
     WriteKind(
         action=Assign,
         target=make_item_target("assignees"),
-        urgency=Urgency.KEPT,
+        urgency=WritePriority.KEPT,
         late_duplicate=LateWriteHarm.STALE,
         perform=partial(send_planned_call, needs_recheck=True),
         settle=resend_planned_call,
@@ -232,7 +239,7 @@ WRITE_KINDS = (
     WriteKind(
         action=Close,
         target=make_item_target("state"),
-        urgency=Urgency.GATE,
+        urgency=WritePriority.GATE,
         late_duplicate=LateWriteHarm.NONE,
         perform=send_planned_call,
         settle=resend_planned_call,

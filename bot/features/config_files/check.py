@@ -11,7 +11,7 @@ from typing import Any
 from bot.config.repository_file import ParsedConfigFile, parse_config_file
 from bot.frozen import dataclass
 from bot.github.files.contents import build_contents_call, decode_file_contents
-from bot.github.objects import Shape, parse_shape
+from bot.github.objects import GitHubShape, parse_shape
 from bot.github.port import Call
 from bot.github.writes.check_run import (
     MAX_ANNOTATIONS_PER_REQUEST,
@@ -22,23 +22,29 @@ from bot.github.writes.check_run import (
     write_check_run,
 )
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     fetch_pages_and_classify,
     postpone_or_give_up,
     send_and_classify,
 )
 from bot.github.writes.own_comments import build_repository_path
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import Action, Aspect, Refresh
+from bot.record.action import Action, Aspect, RefreshItemAspect
 from bot.record.detail import CheckKept
-from bot.record.inbound import CheckAsked, Inbound
+from bot.record.inbound import CheckRerunOrActionRequested, Inbound
 from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, Alias, FileKind
 from bot.state import table
 from bot.state.model import State
@@ -86,14 +92,14 @@ def list_due_config_checks(
         for item in table.find_changed_keys(previous_heads, heads)
         if item in previous_heads or not is_imported(inbound)
     }
-    if isinstance(inbound, CheckAsked):
+    if isinstance(inbound, CheckRerunOrActionRequested):
         items |= {item for item, head in heads.items() if head == inbound.commit}
     for item in sorted(items):
         if item in heads and adoption.is_adopted(item.repo, changes.after):
-            yield Refresh(item, CONFIG_CHECK)
+            yield RefreshItemAspect(item, CONFIG_CHECK)
 
 
-def attach_check_plan(task: Task, action: Refresh, audience: Audience) -> Task:
+def attach_check_plan(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the plan of which files to read and check, if the pull request is still open."""
     state = audience.state
     repository = audience.where
@@ -127,36 +133,38 @@ def attach_check_plan(task: Task, action: Refresh, audience: Audience) -> Task:
     )
 
 
-def skip_if_nothing_to_check(task: Task, state: State) -> Performed | None:
+def skip_if_nothing_to_check(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt that needs no request if there is no commit to check, or None if there is one."""
-    return None if task.plan else Performed(0, as_of=task.as_of, already=True)
+    return None if task.plan else WritePerformed(0, as_of=task.as_of, already=True)
 
 
-async def write_config_check(task: Task) -> WriteResult:
+async def write_config_check(task: WriteTask) -> WriteResult:
     """Write the check on GitHub, if the pull request changes a configuration file."""
     run = await _fetch_and_check_files(task)
     match run:
         case CheckRun():
             return await write_check_run(replace(task, plan=run))
         case None:
-            return Performed(200, as_of=task.as_of, already=True)
+            return WritePerformed(200, as_of=task.as_of, already=True)
         case _:
             return postpone_or_give_up(task, run)
 
 
-async def settle_config_check(task: Task) -> SettleResult:
+async def settle_config_check(task: WriteTask) -> SettleResult:
     """Write the check again if an older write took effect after it."""
     run = await _fetch_and_check_files(task) if task.plan else None
     match run:
         case CheckRun():
             return await settle_check_run(replace(task, plan=run))
         case None:
-            return Settled()
+            return FinalCheckResult()
         case _:
             return postpone_or_give_up(task, run)
 
 
-async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater | None:
+async def _fetch_and_check_files(
+    task: WriteTask,
+) -> CheckRun | PermanentRefusal | RetryLater | None:
     """Read the configuration files of the pull request, and return the check run that it should show.
 
     The result is None if the pull request changes none of these files, and the failure if a request to GitHub
@@ -170,9 +178,9 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater |
             task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit
         )
         response = await send_and_classify(task, call, decode_file_contents)
-        if isinstance(response, Denied) and response.status in _UNAVAILABLE_FILE_STATUSES:
+        if isinstance(response, PermanentRefusal) and response.status in _UNAVAILABLE_FILE_STATUSES:
             continue
-        if not isinstance(response, Success):
+        if not isinstance(response, CallSuccess):
             return response
         if response.body is not None:
             files_by_path[CONFIG_FILE_PATHS[kind]] = parse_config_file(
@@ -184,7 +192,7 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater |
     changed_files = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", path, (("per_page", "100"),)), _parse_file_names
     )
-    if not isinstance(changed_files, Success):
+    if not isinstance(changed_files, CallSuccess):
         return changed_files
     return _build_check_run(
         {
@@ -196,7 +204,7 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater |
     )
 
 
-class _ChangedFile(Shape):
+class _ChangedFile(GitHubShape):
     filename: str
 
 

@@ -9,19 +9,24 @@ from bot.features.config_files.check import (
     write_config_check,
 )
 from bot.features.config_files.watcher import ConfigFileWatcher
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.feature import Feature
-from bot.record.action import Refresh
+from bot.record.action import RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
 CONFIG_FILES = Feature(
     workers=(ConfigFileWatcher,),
     write_kinds=(
         WriteKind(
-            action=Refresh,
+            action=RefreshItemAspect,
             aspect=CONFIG_CHECK,
             target=make_item_target(CONFIG_CHECK),
-            urgency=Urgency.KEPT,
+            urgency=WritePriority.KEPT,
             late_duplicate=LateWriteHarm.STALE,
             perform=write_config_check,
             settle=settle_config_check,

@@ -12,19 +12,25 @@ from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record import codec
 from bot.record.entry import MAX_ENTRY_BYTES
-from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source
-from bot.record.payload import FilesRead
-from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFile, FileKind, FilePlace
+from bot.record.inbound import (
+    CommitsPushed,
+    Inbound,
+    InstallationChanged,
+    RepositorySnapshot,
+    Source,
+)
+from bot.record.payload import ConfigFilesRead
+from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFile, ConfigFileLocation, FileKind
 from bot.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
 
 WORKER_NAME = "configuration files"
 """The name of this worker in the log and in the list of delayed work."""
-FileChange = tuple[FilePlace, ConfigFile | None]
+FileChange = tuple[ConfigFileLocation, ConfigFile | None]
 """The place of a configuration file, and its new contents, or None if the file is gone."""
 
 
@@ -39,15 +45,15 @@ class _RepositoryAddress:
 class ConfigFileWatcher(FeatureWorker):
     """The background worker that reads configuration files when they are due, and logs those that have changed."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._schedule: dict[FilePlace, tuple[_RepositoryAddress, Instant]] = {}
+        self._schedule: dict[ConfigFileLocation, tuple[_RepositoryAddress, Instant]] = {}
         """For each file that was read in this term: where it was read, and when to read it again."""
-        self._last_failure_times: dict[FilePlace, Instant] = {}
+        self._last_failure_times: dict[ConfigFileLocation, Instant] = {}
         """When reading each file last failed. Such files are tried last, so that they delay no others."""
-        self._forbidden_places: set[FilePlace] = set()
+        self._forbidden_places: set[ConfigFileLocation] = set()
         """The files that ecos lacks the permission to read."""
-        self._wake_signal = Signal(context.scheduler)
+        self._wake_signal = WakeSignal(context.scheduler)
 
     async def run(self) -> None:
         context = self._context
@@ -57,7 +63,7 @@ class ConfigFileWatcher(FeatureWorker):
         while True:
             changes, outage = await self._read_due_files()
             for batch in _batch_changes(changes):
-                await context.propose(FilesRead(batch), WORKER_NAME)
+                await context.propose(ConfigFilesRead(batch), WORKER_NAME)
             if outage is not None:
                 next_read_at = context.postpone_work(WORKER_NAME, str(outage), failures)
                 failures += 1
@@ -79,14 +85,14 @@ class ConfigFileWatcher(FeatureWorker):
         A push may change a file, and a change of an installation may grant the permission to read files.
         """
         match inbound:
-            case Pushed(Source(repository=RepositorySnapshot(id=repo)), files) if files:
-                self._schedule_immediate_read({FilePlace(repo, kind) for kind in FileKind})
+            case CommitsPushed(Source(repository=RepositorySnapshot(id=repo)), files) if files:
+                self._schedule_immediate_read({ConfigFileLocation(repo, kind) for kind in FileKind})
             case InstallationChanged():
                 self._schedule_immediate_read(self._forbidden_places)
             case _:
                 pass
 
-    def _schedule_immediate_read(self, places: set[FilePlace]) -> None:
+    def _schedule_immediate_read(self, places: set[ConfigFileLocation]) -> None:
         """Make the files at ``places`` due now, and wake the worker."""
         self._schedule = {
             place: entry for place, entry in self._schedule.items() if place not in places
@@ -129,7 +135,7 @@ class ConfigFileWatcher(FeatureWorker):
                 changes.append((place, file))
         return changes, None
 
-    def _compute_next_read_time(self, place: FilePlace) -> Instant:
+    def _compute_next_read_time(self, place: ConfigFileLocation) -> Instant:
         """Return when to read the file again even if no push is reported.
 
         The webhook of a push may be lost. Polling misses no push, so without webhooks the result is
@@ -142,7 +148,7 @@ class ConfigFileWatcher(FeatureWorker):
         return Instant(context.now + (HOUR if is_read_hourly else DAY))
 
     async def _read_file(
-        self, place: FilePlace, address: _RepositoryAddress, stored_file: ConfigFile | None
+        self, place: ConfigFileLocation, address: _RepositoryAddress, stored_file: ConfigFile | None
     ) -> ConfigFile | None:
         """Fetch and parse a file, or return None if it does not exist.
 
@@ -160,7 +166,7 @@ class ConfigFileWatcher(FeatureWorker):
             return stored_file
         return None
 
-    def _list_due_places(self) -> Iterator[tuple[FilePlace, _RepositoryAddress]]:
+    def _list_due_places(self) -> Iterator[tuple[ConfigFileLocation, _RepositoryAddress]]:
         """Yield the place of each file that is due, with the address of its repository.
 
         The files of owners come first, since they say how texts in all repositories are read.
@@ -170,7 +176,7 @@ class ConfigFileWatcher(FeatureWorker):
         for kind in (FileKind.OWNER, FileKind.REPOSITORY):
             for repo, repository in sorted(state.repositories.items()):
                 name = repository.snapshot.name
-                place = FilePlace(repo, kind)
+                place = ConfigFileLocation(repo, kind)
                 if repository.installation is None or state.is_inaccessible(repository):
                     continue
                 if kind is FileKind.OWNER and name.name.casefold() != OWNER_CONFIG_REPOSITORY:
@@ -189,7 +195,7 @@ def _batch_changes(changes: Iterable[FileChange]) -> Iterator[tuple[FileChange, 
     batch: list[FileChange] = []
     batch_size = 0
     for change in changes:
-        change_size = len(codec.dump(change))
+        change_size = len(codec.encode_document(change))
         if batch and batch_size + change_size > MAX_ENTRY_BYTES // 2:
             yield tuple(batch)
             batch = []

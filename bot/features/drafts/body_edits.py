@@ -1,13 +1,15 @@
 """Keeps the writes of one issue's body apart, since each of them sends the whole body."""
 
 from bot.features.drafts.facts import SECTION_ASPECTS, BodyEdit
-from bot.orchestrator.runtime.context import Context
-from bot.record.action import Action, Refresh
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.record.action import Action, RefreshItemAspect
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Instant
 
 
-def find_earliest_body_write_time(action: Refresh | BodyEdit, context: Context) -> Instant:
+def find_earliest_body_write_time(
+    action: RefreshItemAspect | BodyEdit, context: WorkerContext
+) -> Instant:
     """Return the earliest time at which ``action`` may write the issue's body.
 
     It must wait while another write of the description may still take effect, since each write sends the
@@ -25,7 +27,9 @@ def find_earliest_body_write_time(action: Refresh | BodyEdit, context: Context) 
 
 def _writes_same_body(other: Action, action: Action) -> bool:
     """Return whether ``other`` is a different action that writes the body of the same issue as ``action``."""
-    is_section_write = isinstance(other, Refresh) and other.aspect in SECTION_ASPECTS.values()
+    is_section_write = (
+        isinstance(other, RefreshItemAspect) and other.aspect in SECTION_ASPECTS.values()
+    )
     return (
         (is_section_write or isinstance(other, BodyEdit))
         and other != action

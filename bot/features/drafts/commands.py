@@ -3,20 +3,25 @@
 import re
 from datetime import date
 
-from bot.commands.arguments import ArgumentParser, Arguments, ArgumentSlot, suggest_similar_word
+from bot.commands.arguments import (
+    ArgumentParser,
+    ArgumentSlot,
+    ParsedArguments,
+    suggest_similar_word,
+)
 from bot.commands.canonical import (
     CanonicalWords,
     format_duration_argument,
     format_reference,
     format_remark_argument,
 )
-from bot.commands.command import Command, Remark
+from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.commands.words import Word
+from bot.commands.words import CommandWord
 from bot.frozen import dataclass
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import DraftId, Duration, Permission
 
 _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
@@ -26,9 +31,9 @@ _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
 class Research(Command):
     """The command ``/ecos research``, which asks for a draft of an issue's bibliography."""
 
-    domain: Remark | None = None
+    domain: CommandText | None = None
     """A subject about which papers should be suggested."""
-    issue: Mention | None = None
+    issue: ItemMention | None = None
     """The issue to write the bibliography for, or None for the item of the thread."""
 
 
@@ -58,14 +63,14 @@ def _parse_research(filling: ArgumentParser) -> Research:
     return Research(domain, filling.filled.issue)
 
 
-def _parse_domain(filling: ArgumentParser, option: Word) -> Remark:
+def _parse_domain(filling: ArgumentParser, option: CommandWord) -> CommandText:
     word = next(iter(filling.words[filling.at :]), None)
     if word is None or word.option:
         raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--domain <a-few-words>")
     if not _DOMAIN.fullmatch(word.text):
         raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     filling.at += 1
-    return Remark(word.text.replace(" ", "-"), word.start, word.end)
+    return CommandText(word.text.replace(" ", "-"), word.start, word.end)
 
 
 def _format_research_arguments(command: Research) -> CanonicalWords:
@@ -95,9 +100,9 @@ RESEARCH_SPEC = CommandSpec(
 class Split(Command):
     """The command ``/ecos split``, which asks for a proposal of the issues that a plan lacks."""
 
-    issue: Mention | None = None
+    issue: ItemMention | None = None
     """The plan to split, or None for the item of the thread."""
-    wish: Remark | None = None
+    wish: CommandText | None = None
     """Instructions on how the model should revise the open proposal, or make the first one."""
 
 
@@ -111,7 +116,7 @@ def _parse_split(filling: ArgumentParser) -> Split:
         filling.at = len(words) - 1
         filling.parse_named_argument(ArgumentSlot.ISSUE, words[-2])
         text_before_option = filling.line.words[: words[-2].start - filling.line.start].rstrip()
-        filling.line = Remark(
+        filling.line = CommandText(
             text_before_option, filling.line.start, filling.line.start + len(text_before_option)
         )
         filling.words = words[:-2]
@@ -158,7 +163,7 @@ class Docs(Command):
     """The command ``/ecos docs``, which asks for a draft of a section of an issue."""
 
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
-    issue: Mention | None = None
+    issue: ItemMention | None = None
     """The issue that gets the section, or None for the item of the thread."""
     auto: bool = False
     """Whether to keep the section up to date once it is approved."""
@@ -183,7 +188,7 @@ class Reject(Command):
 
     draft: DraftId | None = None
     """The draft to reject, or None for the newest one in this thread."""
-    reason: Remark | None = None
+    reason: CommandText | None = None
     """Why the draft is rejected, for people to read."""
 
 
@@ -192,7 +197,7 @@ class Drafts(Command):
     """The command ``/ecos drafts``, which lists the open drafts."""
 
 
-def _build_docs_command(arguments: Arguments) -> Docs:
+def _build_docs_command(arguments: ParsedArguments) -> Docs:
     assert arguments.purpose is not None, "PURPOSE is among the needs"
     return Docs(
         purpose=arguments.purpose,

@@ -15,8 +15,8 @@ from bot.features.drafts.facts import (
     CrewAnswered,
     DraftApproved,
     DraftAsked,
-    Drafted,
     DraftFact,
+    DraftTextRecorded,
     SectionEnded,
     SectionFact,
 )
@@ -39,7 +39,7 @@ from bot.orchestrator.why.cause_history import (
     read_cause_events,
 )
 from bot.record import codec
-from bot.record.action import ActionId, Aspect, Refresh, make_action_id
+from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.draft import ModelUsage
 from bot.record.entry import Entry
 from bot.record.payload import Decided, Done
@@ -108,9 +108,9 @@ def _requests_update_of(event: DraftEvent, draft: DraftId) -> bool:
 
 def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
     """Read the whole log, and yield each fact about a draft and each receipt for a write of a section."""
-    sections: dict[DraftId, Refresh] = {}
-    approvals: list[tuple[Index, Refresh, DraftId]] = []
-    refreshes: dict[ActionId, Refresh] = {}
+    sections: dict[DraftId, RefreshItemAspect] = {}
+    approvals: list[tuple[Index, RefreshItemAspect, DraftId]] = []
+    refreshes: dict[ActionId, RefreshItemAspect] = {}
     for committed in history.read():
         entry = committed.entry
         payload = (
@@ -122,7 +122,9 @@ def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
                     CauseEvent(entry, payload), payload, sections, history
                 ):
                     if isinstance(event.what, DraftAsked):
-                        sections[event.what.draft] = Refresh(event.item, Aspect(event.what.purpose))
+                        sections[event.what.draft] = RefreshItemAspect(
+                            event.item, Aspect(event.what.purpose)
+                        )
                     if isinstance(event.what, DraftApproved):
                         approvals.append(
                             (entry.index, sections[event.what.draft], event.what.draft)
@@ -147,7 +149,10 @@ def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
 
 
 def _list_decision_events(
-    event: CauseEvent, decided: Decided, sections: Mapping[DraftId, Refresh], history: HistoryReader
+    event: CauseEvent,
+    decided: Decided,
+    sections: Mapping[DraftId, RefreshItemAspect],
+    history: HistoryReader,
 ) -> Iterator[DraftEvent]:
     """Yield a ``DraftEvent`` for each fact about drafts in ``decided``, if that decision took effect."""
     facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
@@ -165,10 +170,10 @@ def _list_decision_events(
             yield DraftEvent(entry, cause, item, fact.draft, fact)
 
 
-def _list_section_refreshes(decided: Decided) -> Iterator[tuple[ActionId, Refresh]]:
+def _list_section_refreshes(decided: Decided) -> Iterator[tuple[ActionId, RefreshItemAspect]]:
     """Yield each action of ``decided`` that refreshes a section, with the action's id."""
     for position, action in enumerate(decided.actions):
-        if isinstance(action, Refresh) and action.aspect in SECTION_ASPECTS.values():
+        if isinstance(action, RefreshItemAspect) and action.aspect in SECTION_ASPECTS.values():
             yield make_action_id(decided.cause, position), action
 
 
@@ -267,7 +272,7 @@ class _HistoryRenderer:
                 yield self.say.audience.words(answer) or "its findings are erased"
             case CrewAnswered(_, step, spent=spent) if step != LOOKUPS_STEP:
                 yield _describe_brief_size(brief) if step == BRIEF_STEP else _describe_cost(spent)
-            case Drafted(trouble=str(trouble)):
+            case DraftTextRecorded(trouble=str(trouble)):
                 yield f"trouble: {trouble}"
             case _:
                 return

@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.record.payload import Decided
-from bot.state.events import Change, EventSource, Transition
+from bot.state.events import Change, EventSource, StateTransition
 
 DRAFT_APPROVED_EVENT = "draft.approved"
 
 
-def _list_approval_events(transition: Transition) -> Iterator[Change]:
+def _list_approval_events(transition: StateTransition) -> Iterator[Change]:
     """Yield a ``draft.approved`` event for each draft that this log entry approves."""
     if not isinstance(transition.payload, Decided):
         return

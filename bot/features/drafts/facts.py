@@ -4,8 +4,8 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.action import Action, Aspect
-from bot.record.detail import Detail, WriteDetail
-from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftEngine, DraftPurpose, ModelUsage
+from bot.record.detail import FeatureDetail, WriteOutcomeDetail
+from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -29,7 +29,7 @@ class Cited:
 
 
 @dataclass(frozen=True, slots=True)
-class Quoted:
+class QuotedSession:
     """A session whose notes a draft quotes, as it was when the draft read it."""
 
     session: SessionId
@@ -51,7 +51,7 @@ class Status(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
+class StatusMark:
     """The recorded status of a linked master issue, or of one item of its finished work."""
 
     master: IssueId
@@ -66,12 +66,12 @@ class MastersNoted(Fact):
     """Records that ``item`` has seen the statuses of its linked master issues that are in ``marks``."""
 
     item: IssueId
-    marks: tuple[Mark, ...]
+    marks: tuple[StatusMark, ...]
     draft: DraftId | None = None
     """If this is set, the marks count as seen only once this draft is settled. Otherwise they count from now on."""
 
 
-class Ending(StrEnum):
+class DraftEndReason(StrEnum):
     """The reason why a draft ended without being approved."""
 
     REJECTED = "rejected"
@@ -123,14 +123,14 @@ class CrewAnswered(Fact):
 
 
 @kind("drafted")
-class Drafted(Fact):
+class DraftTextRecorded(Fact):
     """Records the text of a draft, which can now be approved.
 
     The fields that ``CrewReported`` has too mean the same as there.
     """
 
     draft: DraftId
-    engine: DraftEngine
+    engine: DraftAuthorKind
     body: TextId
     cites: tuple[Cited, ...] = ()
     dropped: int = 0
@@ -147,7 +147,7 @@ class NotesQuoted(Fact):
     """Records which sessions' notes a draft of findings quotes. The fields mean the same as in ``NotesRead``."""
 
     draft: DraftId
-    quotes: tuple[Quoted, ...]
+    quotes: tuple[QuotedSession, ...]
     extends: DraftId | None = None
 
 
@@ -166,7 +166,7 @@ class DraftEnded(Fact):
     """Records that a draft ended without approval."""
 
     draft: DraftId
-    ending: Ending
+    ending: DraftEndReason
     provenance: Provenance | None = None
     """The person who ended the draft, or None if no person did."""
 
@@ -192,26 +192,32 @@ class SectionDeclined(Fact):
 SectionFact = AutoUpdateStopped | SectionDeclined
 """The facts about an item's section, not about a draft."""
 DraftFact = (
-    DraftAsked | CrewAnswered | NotesQuoted | Drafted | DraftApproved | DraftEnded | SectionFact
+    DraftAsked
+    | CrewAnswered
+    | NotesQuoted
+    | DraftTextRecorded
+    | DraftApproved
+    | DraftEnded
+    | SectionFact
 )
 
 
 @kind("redrafted")
-class Redrafted(Detail):
+class DraftEditedByPerson(FeatureDetail):
     """A person's version of a draft, made by editing the comment that proposes it."""
 
     text: TextId
 
 
 @kind("quotation-erased")
-class QuotationErased(Detail):
+class QuotationErased(FeatureDetail):
     """Says that something which ``draft`` quotes is gone: a note was erased, or a statement has left the issue."""
 
     draft: DraftId
 
 
 @kind("proposal-seen")
-class ProposalSeen(Detail):
+class ProposalSeen(FeatureDetail):
     """What the comment that proposes ``draft`` shows on GitHub at the moment when somebody approves the draft."""
 
     draft: DraftId
@@ -240,7 +246,7 @@ class SectionEnd(StrEnum):
 
 
 @kind("section-ended")
-class SectionEnded(WriteDetail):
+class SectionEnded(WriteOutcomeDetail):
     """The detail of a receipt that holds the outcome of writing or removing a section."""
 
     end: SectionEnd

@@ -8,15 +8,15 @@ from bot.features.drafts.facts import (
     CrewAnswered,
     DraftApproved,
     DraftAsked,
-    Drafted,
     DraftEnded,
-    Ending,
-    Mark,
+    DraftEndReason,
+    DraftTextRecorded,
     MastersNoted,
     NotesQuoted,
     SectionDeclined,
     SectionEnd,
     SectionEnded,
+    StatusMark,
 )
 from bot.features.drafts.messages import DraftProposed
 from bot.features.drafts.purposes import get_purpose_definition
@@ -26,10 +26,10 @@ from bot.features.drafts.table import (
     OPEN_DRAFTS,
     SECTION_TABLES,
     SEEN_MASTERS,
+    ApprovedSection,
     Draft,
-    Handled,
-    Section,
-    Seen,
+    HandledSessions,
+    SeenStatuses,
     get_seen_marks,
     list_open_drafts,
 )
@@ -44,7 +44,7 @@ from bot.state.feature_tables.approvals import DescriptionEdit
 from bot.state.feature_tables.model_usage import record_model_usage
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.fold.erasing import convert_origin_to_place
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import DueErasure, PendingAction
@@ -108,16 +108,16 @@ def _fold_masters_noted(branch: State, fact: MastersNoted, index: Index, now: In
 
 
 def _record_seen_marks(
-    branch: State, item: IssueId, changes: tuple[Mark, ...], index: Index
+    branch: State, item: IssueId, changes: tuple[StatusMark, ...], index: Index
 ) -> None:
     """Apply ``changes`` to the statuses of linked master issues that ``item`` has seen."""
     if marks := apply_mark_changes(get_seen_marks(item, branch), changes):
-        SEEN_MASTERS.put(branch, item, Seen(marks), index)
+        SEEN_MASTERS.put(branch, item, SeenStatuses(marks), index)
     else:
         SEEN_MASTERS.drop(branch, item, index)
 
 
-def _fold_drafted(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
+def _fold_drafted(branch: State, fact: DraftTextRecorded, index: Index, now: Instant) -> None:
     """Store the text of an open draft. If a person edited it, also record that person's latest edit."""
     draft = OPEN_DRAFTS.of(branch).get(fact.draft)
     if draft is None:
@@ -151,7 +151,7 @@ def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: 
         return
     old_section = SECTION_TABLES[draft.purpose].of(branch).get(draft.item)
     old_auto = old_section.auto if old_section is not None else None
-    section = Section(
+    section = ApprovedSection(
         fact.draft,
         fact.body,
         names=_list_other_cited_repos(draft),
@@ -194,7 +194,10 @@ def _fold_draft_ended(branch: State, fact: DraftEnded, index: Index, now: Instan
         return
     OPEN_DRAFTS.drop(branch, fact.draft, index)
     _mark_sources_handled(
-        branch, draft, index, still_pending=fact.ending in (Ending.REPLACED, Ending.STALE)
+        branch,
+        draft,
+        index,
+        still_pending=fact.ending in (DraftEndReason.REPLACED, DraftEndReason.STALE),
     )
     if draft.quotes:
         _schedule_notes_erasure(branch, fact.draft, make_notes_place(fact.draft, draft.item), index)
@@ -218,12 +221,12 @@ def _mark_sources_handled(
         _record_seen_marks(branch, draft.item, draft.news, index)
     draft_sessions = {*draft.sessions, *(quote.session for quote in draft.quotes if quote.closed)}
     if draft_sessions:
-        before = {*(HANDLED_SESSIONS.of(branch).get(draft.item) or Handled()).sessions}
+        before = {*(HANDLED_SESSIONS.of(branch).get(draft.item) or HandledSessions()).sessions}
         after = before - draft_sessions if still_pending else before | draft_sessions
         existing_sessions = sorted(
             session_id for session_id in after if session_id in SESSIONS.of(branch)
         )
-        HANDLED_SESSIONS.put(branch, draft.item, Handled(tuple(existing_sessions)), index)
+        HANDLED_SESSIONS.put(branch, draft.item, HandledSessions(tuple(existing_sessions)), index)
 
 
 def _schedule_section_erasure(
@@ -276,15 +279,15 @@ def _fold_section_declined(
 
 
 FOLDS = (
-    Fold(DraftAsked, _fold_draft_asked),
-    Fold(CrewAnswered, _fold_crew_answered),
-    Fold(NotesQuoted, _fold_notes_quoted),
-    Fold(MastersNoted, _fold_masters_noted),
-    Fold(Drafted, _fold_drafted),
-    Fold(DraftApproved, _fold_draft_approved),
-    Fold(DraftEnded, _fold_draft_ended),
-    Fold(AutoUpdateStopped, _fold_auto_update_stopped),
-    Fold(SectionDeclined, _fold_section_declined),
+    FactFold(DraftAsked, _fold_draft_asked),
+    FactFold(CrewAnswered, _fold_crew_answered),
+    FactFold(NotesQuoted, _fold_notes_quoted),
+    FactFold(MastersNoted, _fold_masters_noted),
+    FactFold(DraftTextRecorded, _fold_drafted),
+    FactFold(DraftApproved, _fold_draft_approved),
+    FactFold(DraftEnded, _fold_draft_ended),
+    FactFold(AutoUpdateStopped, _fold_auto_update_stopped),
+    FactFold(SectionDeclined, _fold_section_declined),
 )
 
 

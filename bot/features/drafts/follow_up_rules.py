@@ -13,8 +13,8 @@ from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, get_seen_marks
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.action import Action, Refresh, Withdraw
-from bot.record.draft import DraftEngine, DraftPurpose
+from bot.record.action import Action, RefreshItemAspect, WithdrawOwnComment
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
 from bot.state import table
 from bot.state.model import State
@@ -25,7 +25,7 @@ from bot.vocabulary import DraftId, IssueId, TextId
 def refresh_affected_sections(
     inbound: Inbound, before: Situation, changes: DecisionChanges
 ) -> Iterator[Action]:
-    """Yield a ``Refresh`` for each section that the decision's ``changes`` affect."""
+    """Yield a ``RefreshItemAspect`` for each section that the decision's ``changes`` affect."""
     old_state = before.known
     new_state = changes.after
     changed_items = sorted(table.find_changed_keys(old_state.items, new_state.items))
@@ -49,7 +49,7 @@ def refresh_affected_sections(
         if readers_may_differ and not isinstance(inbound, ItemTransferred):
             affected += _list_items_with_changed_readers(purpose, changes)
         for item in affected:
-            yield Refresh(item, SECTION_ASPECTS[purpose])
+            yield RefreshItemAspect(item, SECTION_ASPECTS[purpose])
 
 
 def close_ended_proposals(
@@ -69,7 +69,7 @@ def close_ended_proposals(
         if ended_draft is None or ended_draft.body is None:
             continue
         is_unedited_update = (
-            ended_draft.is_master_issue_update and ended_draft.engine is not DraftEngine.PERSON
+            ended_draft.is_master_issue_update and ended_draft.engine is not DraftAuthorKind.PERSON
         )
         is_news_still_pending = get_seen_marks(ended_draft.item, before.known) == get_seen_marks(
             ended_draft.item, after
@@ -83,7 +83,7 @@ def close_ended_proposals(
             (is_unedited_update and is_news_still_pending)
             or (ended_draft.quotes and is_draft_stale(draft_id, before))
         ):
-            yield Withdraw(ended_draft.item, ended_draft.comment)
+            yield WithdrawOwnComment(ended_draft.item, ended_draft.comment)
         elif current_item is not None:
             yield CloseProposal(
                 current_item,

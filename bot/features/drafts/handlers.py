@@ -9,7 +9,7 @@ from functools import partial
 from hashlib import sha256
 
 from bot.commands.arguments import ArgumentSlot
-from bot.commands.command import Remark
+from bot.commands.command import CommandText
 from bot.features.drafts import needs
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.drafts.facts import (
@@ -18,7 +18,7 @@ from bot.features.drafts.facts import (
     DraftApproved,
     DraftAsked,
     DraftEnded,
-    Ending,
+    DraftEndReason,
     ProposalSeen,
     QuotationErased,
     SectionDeclined,
@@ -49,8 +49,8 @@ from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
-from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
-from bot.record.observed import Hindrance
+from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
+from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
@@ -79,7 +79,7 @@ def _handle_research(command: Research, speaker: Speaker, situation: Situation) 
     )
 
 
-def locate_remark(remark: Remark | None, speaker: Speaker) -> Span | str:
+def locate_remark(remark: CommandText | None, speaker: Speaker) -> Span | str:
     """Return the span of a command's free text in its comment, or the text itself if it was typed on the terminal.
 
     A span is stored instead of the words, so that they are erased with the comment.
@@ -140,7 +140,7 @@ def handle_docs(
     revised_id = None
     if wish and open_ids and not is_draft_stale(open_ids[-1], situation):
         revised_id = open_ids.pop()
-    ended: list[Fact] = [DraftEnded(open_id, Ending.REPLACED, by) for open_id in open_ids]
+    ended: list[Fact] = [DraftEnded(open_id, DraftEndReason.REPLACED, by) for open_id in open_ids]
     request = DraftAsked(
         draft=new_id,
         item=item,
@@ -171,7 +171,9 @@ def _end_superseded_drafts(
         for draft_id in draft_ids
         if not speaker.is_late_and_written_before(drafts[draft_id].at)
     )
-    ended = (DraftEnded(draft_id, Ending.REPLACED, speaker.provenance) for draft_id in older_ids)
+    ended = (
+        DraftEnded(draft_id, DraftEndReason.REPLACED, speaker.provenance) for draft_id in older_ids
+    )
     return CommandAnswer(None, tuple(ended))
 
 
@@ -192,7 +194,7 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
         return _end_superseded_drafts([draft_id], speaker, situation)
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     if speaker.late and speaker.at > max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
-        return CommandAnswer(NotRun(Hindrance.EXPIRED, "approve"))
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id))
     outcome = decide_approval(draft_id, speaker.provenance, speaker.at, situation)
@@ -209,9 +211,11 @@ def _handle_reject(command: Reject, speaker: Speaker, situation: Situation) -> C
         return CommandAnswer(draft_id)
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     if speaker.is_late_and_written_before(draft.at):
-        return CommandAnswer(NotRun(Hindrance.OVERRULED, "reject"))
-    facts = (DraftEnded(draft_id, Ending.REJECTED, speaker.provenance),)
-    return CommandAnswer(DraftSettled(draft.item, draft_id, Ending.REJECTED, draft.purpose), facts)
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "reject"))
+    facts = (DraftEnded(draft_id, DraftEndReason.REJECTED, speaker.provenance),)
+    return CommandAnswer(
+        DraftSettled(draft.item, draft_id, DraftEndReason.REJECTED, draft.purpose), facts
+    )
 
 
 def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -221,16 +225,16 @@ def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation)
 
 def decide_approval(
     draft_id: DraftId, by: Provenance, at: Instant, situation: Situation
-) -> tuple[tuple[Fact, ...], Ending | None] | Message:
+) -> tuple[tuple[Fact, ...], DraftEndReason | None] | Message:
     """Decide what happens when ``by`` approves a draft at the time ``at``.
 
     If the draft is approved, return the facts and None. If it ends as out of date, return the facts and
-    ``Ending.STALE``. If it stays open, return a message that says why.
+    ``DraftEndReason.STALE``. If it stays open, return a message that says why.
     """
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     assert draft.body is not None, "only what is drafted is judged"
     if is_draft_stale(draft_id, situation):
-        return (DraftEnded(draft_id, Ending.STALE, by),), Ending.STALE
+        return (DraftEnded(draft_id, DraftEndReason.STALE, by),), DraftEndReason.STALE
     if (mistake := _check_proposal_showed_draft(draft_id, at, situation)) is not None:
         return mistake
     approved = DraftApproved(draft_id, draft.body, by, at)
@@ -315,7 +319,11 @@ def _describe_approval_subject(command: Approve) -> CommandSubject:
             return False
         return command.draft is None or later.draft in (None, command.draft)
 
-    return CommandSubject((None,), (Hindrance.CLOSED, Hindrance.EDITED), revoked_by=is_rejection)
+    return CommandSubject(
+        (None,),
+        (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED),
+        revoked_by=is_rejection,
+    )
 
 
 COMMAND_HANDLERS = (

@@ -1,8 +1,8 @@
 """Defines the inbounds that the drafts feature creates itself: a crew's steps and its report, reactions, and timers."""
 
-from bot.features.drafts.facts import Cited, Mark, Quoted
-from bot.record.draft import CrewFault, DraftEngine, ModelUsage, PapersChecked
-from bot.record.inbound import Actor, CrewInbound, FeatureInbound
+from bot.features.drafts.facts import Cited, QuotedSession, StatusMark
+from bot.record.draft import BibliographyPapersChecked, CrewFault, DraftAuthorKind, ModelUsage
+from bot.record.inbound import Actor, CrewOutputInbound, FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
@@ -15,7 +15,7 @@ BRIEF_STEP = "brief"
 
 
 @kind("crew-stepped")
-class CrewStepped(CrewInbound):
+class CrewStepped(CrewOutputInbound):
     """Reports that an agent of a crew has answered. The first step of a draft is the brief itself."""
 
     draft: DraftId
@@ -31,17 +31,17 @@ class CrewStepped(CrewInbound):
     booked: ModelUsage = ModelUsage()
 
     @property
-    def described_items(self) -> tuple[IssueId, ...] | None:
+    def items_whose_texts_crew_gets(self) -> tuple[IssueId, ...] | None:
         return tuple(cited.item for cited in self.stands if cited.stamp) if self.stands else None
 
 
 @kind("crew-reported")
-class CrewReported(CrewInbound):
+class CrewReported(CrewOutputInbound):
     """Reports that a crew is done with a draft, with its text or with the reason why there is none."""
 
     draft: DraftId
     item: IssueId
-    engine: DraftEngine
+    engine: DraftAuthorKind
     report: TextId | None
     """What a crew wrote. Only old logs have this."""
     body: TextId | None
@@ -110,7 +110,7 @@ class NotesRead(FeatureInbound):
     item: IssueId
     body: TextId | None
     """The section of findings as it will be shown, or None if there is nothing new."""
-    quotes: tuple[Quoted, ...] = ()
+    quotes: tuple[QuotedSession, ...] = ()
     extends: DraftId | None = None
     """The approved draft whose section this one repeats."""
     unheard: int = 0
@@ -130,7 +130,7 @@ class MastersSeen(FeatureInbound):
     """Reports changes in the status of the master issues that are linked to ``item``."""
 
     item: IssueId
-    marks: tuple[Mark, ...]
+    marks: tuple[StatusMark, ...]
     news: bool = False
     """Whether the changes need a new draft that reports them."""
     draft: DraftId | None = None
@@ -142,7 +142,7 @@ def make_report_cause(draft: DraftId) -> str:
     return f"crew:{draft}:report"
 
 
-DraftReport = CrewReported | NotesRead | PapersChecked
+DraftReport = CrewReported | NotesRead | BibliographyPapersChecked
 """The inbounds with which a writer delivers a finished draft."""
 InboundAboutDraft = (
     CrewStepped
@@ -151,7 +151,7 @@ InboundAboutDraft = (
     | DraftJudged
     | DraftLapsed
     | DraftOutdated
-    | PapersChecked
+    | BibliographyPapersChecked
     | ProposalFoundClosed
 )
 """The inbounds that concern one existing draft."""

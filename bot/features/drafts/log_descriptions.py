@@ -5,9 +5,9 @@ from bot.features.drafts.facts import (
     CrewAnswered,
     DraftApproved,
     DraftAsked,
-    Drafted,
     DraftEnded,
     DraftFact,
+    DraftTextRecorded,
     MastersNoted,
     NotesQuoted,
     SectionDeclined,
@@ -30,7 +30,7 @@ from bot.features.drafts.inbounds import (
 from bot.features.drafts.proposal_closing import ProposalClosed
 from bot.features.drafts.purposes import get_purpose_definition
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
-from bot.record.draft import DraftPurpose, PapersChecked
+from bot.record.draft import BibliographyPapersChecked, DraftPurpose
 
 
 def _describe_draft_inbound(
@@ -84,7 +84,7 @@ def _describe_masters_noted(fact: MastersNoted, log: LogFormatter) -> str:
     return f"noted for {reader}: {'; '.join(states) or 'no change'}"
 
 
-def _describe_papers_checked(report: PapersChecked, log: LogFormatter) -> str:
+def _describe_papers_checked(report: BibliographyPapersChecked, log: LogFormatter) -> str:
     return f"draft {report.draft} of {log.format_item(report.item)}: the check of references ended as {report.outcome}"
 
 
@@ -111,7 +111,7 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
         case CrewAnswered(draft, step, answer, spent):
             calls = f", {spent.calls} calls, {spent.tokens} tokens" if spent.calls else ""
             return f"draft {draft}: {step} said {log.quote_text(answer)}{calls}"
-        case Drafted(draft, engine, _, cites, dropped, _, by):
+        case DraftTextRecorded(draft, engine, _, cites, dropped, _, by):
             author = format_provenance(by) if by else f"the {engine.value}"
             dropped_note = f", {dropped} sentences dropped" if dropped else ""
             return f"{author} drafted {draft}, resting on {len(cites)} items{dropped_note}"
@@ -158,11 +158,11 @@ LOG_DESCRIPTIONS = (
         lambda seen, log: f"the master issues linked to {log.format_item(seen.item)} were compared",
     ),
     LogDescription(MastersNoted, _describe_masters_noted),
-    LogDescription(PapersChecked, _describe_papers_checked),
+    LogDescription(BibliographyPapersChecked, _describe_papers_checked),
     LogDescription(NotesQuoted, describe_draft_fact),
     LogDescription(DraftAsked, describe_draft_fact),
     LogDescription(CrewAnswered, describe_draft_fact),
-    LogDescription(Drafted, describe_draft_fact),
+    LogDescription(DraftTextRecorded, describe_draft_fact),
     LogDescription(DraftApproved, describe_draft_fact),
     LogDescription(DraftEnded, describe_draft_fact),
     LogDescription(AutoUpdateStopped, describe_draft_fact),

@@ -2,8 +2,8 @@
 
 from typing import ClassVar
 
-from bot.features.drafts.facts import Ending
-from bot.record.draft import CrewFault, DraftPurpose, SyncOutcome
+from bot.features.drafts.facts import DraftEndReason
+from bot.record.draft import BibliographyCheckOutcome, CrewFault, DraftPurpose
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.vocabulary import DraftId, IssueId
@@ -47,14 +47,14 @@ class DraftSettled(Message):
 
     item: IssueId
     draft: DraftId
-    ending: Ending | None = None
+    ending: DraftEndReason | None = None
     """How the draft ended. None means that it was approved, and that its text goes into the body of ``item``."""
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
     @property
     def failed(self) -> bool:  # type: ignore[override]
         """Whether the approval was refused."""
-        return self.ending is Ending.STALE
+        return self.ending is DraftEndReason.STALE
 
 
 @kind("drafts-shown")
@@ -98,7 +98,7 @@ class AutoUpdateRefused(Message):
 class NoBibliography(Message):
     """Says why a check of references led to no proposal."""
 
-    outcome: SyncOutcome
+    outcome: BibliographyCheckOutcome
 
 
 @kind("no-findings")

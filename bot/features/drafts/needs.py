@@ -6,7 +6,12 @@ from contextlib import suppress
 from bot.errors import Outage
 from bot.features.drafts import proposal_check, stamps
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
-from bot.features.drafts.facts import SECTION_ASPECTS, ProposalSeen, QuotationErased, Redrafted
+from bot.features.drafts.facts import (
+    SECTION_ASPECTS,
+    DraftEditedByPerson,
+    ProposalSeen,
+    QuotationErased,
+)
 from bot.features.drafts.inbounds import (
     CrewReported,
     DraftInbound,
@@ -21,8 +26,8 @@ from bot.features.drafts.table import (
     LINK_THEORY_SECTIONS,
     OPEN_DRAFTS,
     SECTION_TABLES,
+    ApprovedSection,
     Draft,
-    Section,
     find_draft_in_comment,
     list_open_drafts,
 )
@@ -37,14 +42,14 @@ from bot.orchestrator.inputs.decision_needs import (
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.action import Reply
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
-from bot.record.leaving import ThreadLeft
+from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Origin
 from bot.record.text import Place, Text, make_salted_text
 from bot.state import keys
 from bot.state.model import State
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.text.section import SectionPlacementError
 from bot.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
 
@@ -82,7 +87,7 @@ def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Yield the keys of the state that the rules for drafts read to decide on ``inbound``."""
     if isinstance(inbound, CommentWritten):
         return
-    if isinstance(inbound, DraftInbound | ThreadLeft):
+    if isinstance(inbound, DraftInbound | LeaveThreadRequested):
         yield from _list_keys_for_item_drafts(inbound.item, state)
     transferred_item = inbound.item if isinstance(inbound, ItemTransferred) else None
     changed_repos = get_changed_repositories(inbound)
@@ -94,7 +99,7 @@ def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
             yield keys.make_item_key(item)
 
 
-def _list_all_sections(state: State) -> Iterator[tuple[IssueId, Section]]:
+def _list_all_sections(state: State) -> Iterator[tuple[IssueId, ApprovedSection]]:
     for table in SECTION_TABLES.values():
         yield from table.of(state).items()
 
@@ -165,14 +170,14 @@ def list_other_target_repos(
 
 async def _gather_details(
     asked: GatherRequest, asking: GatherSources
-) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
+) -> tuple[tuple[FeatureDetail, ...], tuple[Text, ...]]:
     """Fetch what the proposals of the drafts being approved show, and a person's edited version of a draft.
 
     Return the details for the decision, and the new texts that they name.
     """
     if isinstance(asked.inbound, CommentWritten) and not (asked.commands or asked.inbound.edited):
         return (), ()
-    details: list[Detail] = []
+    details: list[FeatureDetail] = []
     for draft_id in list_drafts_being_approved(asked):
         details.append(await _inspect_proposal(asking, draft_id, asked.state, asked.own))
         details += await _check_quotations(asking, draft_id, asked.state)
@@ -180,7 +185,7 @@ async def _gather_details(
         details += await _check_quotations(asking, asked.inbound.draft, asked.state)
     match await _read_edited_draft(asking, asked.inbound, asked.state, asked.salt):
         case Text() as edited_text:
-            return (*details, Redrafted(edited_text.id)), (edited_text,)
+            return (*details, DraftEditedByPerson(edited_text.id)), (edited_text,)
         case ProposalSeen() as flawed_proposal:
             return (*details, flawed_proposal), ()
         case None:
@@ -197,7 +202,9 @@ async def _check_quotations(
     draft = OPEN_DRAFTS.of(state).get(draft_id)
     if draft is not None and (text_ids := stamps.list_texts_for_quote_check(draft, state)):
         contents = (
-            await asking.read_texts(TextRequest(tuple(filter(None, text_ids)), (), build_grammar()))
+            await asking.read_texts(
+                TextRequest(tuple(filter(None, text_ids)), (), build_grammar_settings())
+            )
         ).contents
         return (
             (QuotationErased(draft_id),)
@@ -206,7 +213,7 @@ async def _check_quotations(
         )
     if draft is None or not (texts := list_quoted_texts(draft)):
         return ()
-    lookup = await asking.read_texts(TextRequest(texts, (), build_grammar()))
+    lookup = await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))
     if any(text not in lookup.contents for text in texts):
         return (QuotationErased(draft_id),)
     if any(place.comment > 0 for place in state.erasing):
@@ -246,7 +253,7 @@ async def _inspect_proposal(
         if purpose is not draft.purpose and (section := table.of(state).get(draft.item))
     }
     texts = tuple(filter(None, (draft.body, issue_body_id, *other_sections.values())))
-    contents = (await asking.read_texts(TextRequest(texts, (), build_grammar()))).contents
+    contents = (await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
     comment = await _fetch_proposal_comment(asking, draft, state, own_installation)
     body = contents.get(issue_body_id, "") if issue_body_id is not None else ""
     for aspect, text in other_sections.items():
@@ -273,7 +280,7 @@ async def _read_edited_draft(
         return None
     draft = OPEN_DRAFTS.of(state)[draft_id]
     lookup = await asking.read_texts(
-        TextRequest(tuple(filter(None, (comment.body, draft.body))), (), build_grammar())
+        TextRequest(tuple(filter(None, (comment.body, draft.body))), (), build_grammar_settings())
     )
     edited_text = proposal_check.extract_draft_text(lookup.contents.get(comment.body))
     old_text = lookup.contents.get(draft.body) if draft.body is not None else None

@@ -5,12 +5,12 @@ import unicodedata
 
 from bot.features.drafts.facts import SECTION_ASPECTS, ProposalSeen
 from bot.features.drafts.section import BodyTooLong, place_section
-from bot.features.drafts.table import Draft, Section
+from bot.features.drafts.table import ApprovedSection, Draft
 from bot.features.drafts.texts import DRAFT_SECTION
 from bot.github.comment import CurrentComment
-from bot.github.objects import Item
+from bot.github.objects import GitHubItem
 from bot.github.reader import build_item_call, parse_if_present
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentSnapshot
 from bot.record.message import MistakeKind
@@ -138,7 +138,7 @@ def compare_proposal_with_draft(
 
 
 async def fetch_current_section_text(
-    item: IssueId, purpose: DraftPurpose, section: Section, context: Context
+    item: IssueId, purpose: DraftPurpose, section: ApprovedSection, context: WorkerContext
 ) -> str:
     """Fetch the section as the issue shows it now, so that people's changes to it stay.
 
@@ -152,7 +152,7 @@ async def fetch_current_section_text(
     if repository.installation is None or (approved_text and not is_written):
         return approved_text
     call = build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
-    issue = parse_if_present(await context.send(call), Item, "an item")
+    issue = parse_if_present(await context.send(call), GitHubItem, "an item")
     if issue is None:
         return approved_text
     current_section = find_section(issue.body or "", aspect)

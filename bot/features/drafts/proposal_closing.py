@@ -9,7 +9,12 @@ from dataclasses import replace
 
 from bot.features.drafts.texts import TEXTS
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.classify import (
+    CallSuccess,
+    PermanentRefusal,
+    postpone_or_give_up,
+    send_and_classify,
+)
 from bot.github.writes.marker import hash_text, is_kept_comment_marker, strip_marker
 from bot.github.writes.own_comments import (
     Found,
@@ -17,11 +22,22 @@ from bot.github.writes.own_comments import (
     find_own_comments,
     parse_comment,
 )
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
-from bot.record.detail import Details, WriteDetail
+from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.draft import DraftPurpose
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, DraftId, Instant, IssueId
@@ -38,14 +54,14 @@ class CloseProposal(Action):
 
 
 @kind("proposal-closed")
-class ProposalClosed(WriteDetail):
+class ProposalClosed(WriteOutcomeDetail):
     """The detail of a receipt which records that a proposal comment was marked as closed."""
 
     was: str
     """The digest of the comment's text before the change, which shows whether a person had edited it."""
 
 
-async def close_proposal(task: Task) -> WriteResult:
+async def close_proposal(task: WriteTask) -> WriteResult:
     """Mark each of the draft's proposal comments that still asks for approval as closed.
 
     GitHub's list of comments may not show a new proposal yet. So if none is found, the thread is checked
@@ -61,47 +77,47 @@ async def close_proposal(task: Task) -> WriteResult:
         for comment in search_result.comments
         if _replace_approval_line(task, comment.body) != comment.body
     ]
-    result: WriteResult = Performed(
+    result: WriteResult = WritePerformed(
         200, already=True, settle_at=Instant(search_result.at + 2 * task.timeouts.quiet_period)
     )
     for comment in reversed(open_proposal_ids):
-        if not isinstance(result := await _close_comment(task, comment), Performed):
+        if not isinstance(result := await _close_comment(task, comment), WritePerformed):
             break
     return result
 
 
-async def settle_proposal(task: Task) -> SettleResult:
+async def settle_proposal(task: WriteTask) -> SettleResult:
     """Check the thread again, and close a proposal that has appeared since the first search."""
     result = await close_proposal(task)
-    return Settled() if isinstance(result, Performed) else result
+    return FinalCheckResult() if isinstance(result, WritePerformed) else result
 
 
-async def _close_comment(task: Task, comment: CommentId) -> WriteResult:
+async def _close_comment(task: WriteTask, comment: CommentId) -> WriteResult:
     """Replace the line that asks for approval in one comment.
 
     The comment itself is read first, since the list of comments may lack a person's latest edit.
     """
     path = build_comment_path(task, comment)
     response = await send_and_classify(task, Call(task.installation, "GET", path), parse_comment)
-    if isinstance(response, Success):
+    if isinstance(response, CallSuccess):
         old_body = response.body.body
         new_body = _replace_approval_line(task, response.body.body)
         if new_body == old_body:
-            return Performed(response.status, already=True)
+            return WritePerformed(response.status, already=True)
         response = await send_and_classify(
             task, Call(task.installation, "PATCH", path, body={"body": new_body})
         )
-        if isinstance(response, Success):
+        if isinstance(response, CallSuccess):
             details = Details(ProposalClosed(hash_text(strip_marker(old_body))))
-            return Performed(
+            return WritePerformed(
                 response.status, comment, hash_text(strip_marker(new_body)), details=details
             )
-    if isinstance(response, Denied) and response.status in (404, 410):
-        return Performed(response.status, already=True)
+    if isinstance(response, PermanentRefusal) and response.status in (404, 410):
+        return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)
 
 
-def _replace_approval_line(task: Task, body: str) -> str:
+def _replace_approval_line(task: WriteTask, body: str) -> str:
     """Return ``body`` with the line that asks for approval replaced by the task's closing text."""
     assert isinstance(task.action, CloseProposal), "no other action is written here"
     return _compile_approval_line_pattern(task.action.draft).sub(
@@ -133,7 +149,7 @@ def _render_closing_text(action: CloseProposal, audience: Audience) -> str:
 CLOSE_PROPOSAL_WRITE = WriteKind(
     action=CloseProposal,
     target=make_item_target("replies"),  # after the proposal itself
-    urgency=Urgency.ANSWER,
+    urgency=WritePriority.ANSWER,
     late_duplicate=LateWriteHarm.NONE,
     perform=close_proposal,
     settle=settle_proposal,

@@ -10,13 +10,13 @@ from bot.features.drafts.facts import (
     CrewAnswered,
     DraftApproved,
     DraftAsked,
-    Drafted,
+    DraftEditedByPerson,
     DraftEnded,
-    Ending,
+    DraftEndReason,
+    DraftTextRecorded,
     MastersNoted,
     NotesQuoted,
     ProposalSeen,
-    Redrafted,
     SectionDeclined,
 )
 from bot.features.drafts.inbounds import (
@@ -55,14 +55,20 @@ from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.action import React, Reaction, Withdraw
-from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, PapersChecked, SyncOutcome
+from bot.record.action import React, Reaction, WithdrawOwnComment
+from bot.record.draft import (
+    BibliographyCheckOutcome,
+    BibliographyPapersChecked,
+    CrewFault,
+    DraftAuthorKind,
+    DraftPurpose,
+)
 from bot.record.fact import Fact
 from bot.record.inbound import CommentWritten, Inbound
-from bot.record.leaving import ThreadLeft
+from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.vocabulary import IssueId, Permission
@@ -88,7 +94,7 @@ def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
             return _decide_masters_seen(inbound, situation)
         case SectionDue(item):
             return _request_section_update(item, situation)
-        case ThreadLeft(item):
+        case LeaveThreadRequested(item):
             return Decision(tuple(_list_facts_for_leaving_thread(item, situation)))
         case _:
             return EMPTY_DECISION
@@ -106,8 +112,10 @@ def _decide_without_repeating_answer(
     if earlier_answer is None or draft.body is not None:
         return _decide_for_open_draft(inbound, draft, situation)
     if not earlier_answer.is_open:
-        return Decision((DraftEnded(inbound.draft, Ending.REPLACED),))
-    deletions = () if earlier_answer.edited else (Withdraw(draft.item, earlier_answer.comment),)
+        return Decision((DraftEnded(inbound.draft, DraftEndReason.REPLACED),))
+    deletions = (
+        () if earlier_answer.edited else (WithdrawOwnComment(draft.item, earlier_answer.comment),)
+    )
     return _decide_for_open_draft(inbound, draft, situation) + Decision((), deletions)
 
 
@@ -145,7 +153,7 @@ def _decide_for_open_draft(
                 if draft.body is not None
                 else _propose_findings(inbound, draft, situation)
             )
-        case PapersChecked():
+        case BibliographyPapersChecked():
             return (
                 EMPTY_DECISION
                 if draft.body is not None
@@ -156,9 +164,9 @@ def _decide_for_open_draft(
         case DraftJudged():
             return EMPTY_DECISION if draft.body is None else _decide_reaction(inbound, situation)
         case DraftLapsed(draft_id):
-            return Decision((DraftEnded(draft_id, Ending.EXPIRED),))
+            return Decision((DraftEnded(draft_id, DraftEndReason.EXPIRED),))
         case ProposalFoundClosed(draft_id):
-            return Decision((DraftEnded(draft_id, Ending.REPLACED),))
+            return Decision((DraftEnded(draft_id, DraftEndReason.REPLACED),))
 
 
 def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Iterator[Fact]:
@@ -168,12 +176,12 @@ def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Itera
     """
     by = Provenance(OPERATOR, "operator", Permission.ADMIN)
     yield from (
-        DraftEnded(draft_id, Ending.REJECTED, by)
+        DraftEnded(draft_id, DraftEndReason.REJECTED, by)
         for draft_id in list_open_drafts(item, situation.known)
     )
     for purpose, table in SECTION_TABLES.items():
         section = table.of(situation.known).get(item)
-        if section is not None and section.engine is not DraftEngine.PERSON:
+        if section is not None and section.engine is not DraftAuthorKind.PERSON:
             yield SectionDeclined(item, by, purpose)
         elif section is not None and section.auto is not None:
             yield AutoUpdateStopped(item, purpose, by)
@@ -187,11 +195,11 @@ def _end_outdated_draft(outdated: DraftOutdated, draft: Draft, situation: Situat
     """
     draft_id = outdated.draft
     item = outdated.item
-    ended = Decision((DraftEnded(draft_id, Ending.STALE),))
-    if draft.is_master_issue_update and draft.engine is not DraftEngine.PERSON:
+    ended = Decision((DraftEnded(draft_id, DraftEndReason.STALE),))
+    if draft.is_master_issue_update and draft.engine is not DraftAuthorKind.PERSON:
         return ended
     return ended + decide_reply(
-        item, DraftSettled(item, draft_id, Ending.STALE, draft.purpose), situation
+        item, DraftSettled(item, draft_id, DraftEndReason.STALE, draft.purpose), situation
     )
 
 
@@ -218,11 +226,15 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     draft_id = report.draft
     item = report.item
     is_empty = report.fault is CrewFault.EMPTY
-    ended = Decision((DraftEnded(draft_id, Ending.EMPTY if is_empty else Ending.FAILED),))
+    ended = Decision(
+        (DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),)
+    )
     failed = DraftFailed(draft_id, fault=report.fault, purpose=draft.purpose)
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)
-    message = DraftSettled(item, draft_id, Ending.EMPTY, draft.purpose) if is_empty else failed
+    message = (
+        DraftSettled(item, draft_id, DraftEndReason.EMPTY, draft.purpose) if is_empty else failed
+    )
     return ended if draft.is_master_issue_update else ended + decide_reply(item, message, situation)
 
 
@@ -235,12 +247,14 @@ def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation
     item = report.item
     is_muted = get_silence_end(item, situation.known) > situation.now
     if draft.is_master_issue_update and (is_muted or report.fault is CrewFault.UNGROUNDED):
-        return Decision((DraftEnded(draft_id, Ending.STALE),))  # Its news waits for another draft.
+        return Decision(
+            (DraftEnded(draft_id, DraftEndReason.STALE),)
+        )  # Its news waits for another draft.
     if report.body is None:
         return _end_draft_without_text(report, draft, situation)
     cited_items = set(report.cites)
     cites = tuple(source for source in draft.stands if source.item in cited_items)
-    drafted = Drafted(
+    drafted = DraftTextRecorded(
         draft=draft_id,
         engine=report.engine,
         body=report.body,
@@ -257,11 +271,11 @@ def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation
     if draft.revises is None:
         return Decision((drafted,)) + decide_reply(item, DraftProposed(draft_id), situation)
     if draft.revises not in OPEN_DRAFTS.of(situation.known):  # it was approved or ended meanwhile
-        discarded = DraftSettled(item, draft_id, Ending.REJECTED, draft.purpose)
-        return Decision((DraftEnded(draft_id, Ending.REJECTED),)) + decide_reply(
+        discarded = DraftSettled(item, draft_id, DraftEndReason.REJECTED, draft.purpose)
+        return Decision((DraftEnded(draft_id, DraftEndReason.REJECTED),)) + decide_reply(
             item, discarded, situation
         )
-    replaced = DraftEnded(draft.revises, Ending.REPLACED, draft.by)
+    replaced = DraftEnded(draft.revises, DraftEndReason.REPLACED, draft.by)
     return Decision((replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
@@ -270,7 +284,7 @@ def _request_findings_draft(item: IssueId, situation: Situation) -> Decision:
     waiting_sessions = list_sessions_awaiting_draft(item, situation.known)
     if not waiting_sessions or any(list_open_drafts(item, situation.known)):
         return EMPTY_DECISION
-    closer = SESSIONS.of(situation.known)[waiting_sessions[0]].closer or Holder("ecos")
+    closer = SESSIONS.of(situation.known)[waiting_sessions[0]].closer or ClaimHolder("ecos")
     by = Provenance(closer.user, closer.agent or closer.login, Permission.NONE)
     draft_id = handlers.make_draft_id(situation.cause, item)
     return Decision(
@@ -286,7 +300,7 @@ def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> 
     draft_id = report.draft
     item = report.item
     if report.body is None:
-        ended = Decision((DraftEnded(draft_id, Ending.EMPTY),))
+        ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY),))
         stays_silent = draft.unasked and not report.unheard
         return (
             ended
@@ -295,14 +309,18 @@ def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> 
         )
     facts = (
         NotesQuoted(draft_id, report.quotes, report.extends),
-        Drafted(draft_id, DraftEngine.TEMPLATE, report.body),
+        DraftTextRecorded(draft_id, DraftAuthorKind.TEMPLATE, report.body),
     )
     if get_silence_end(item, situation.known) > situation.now:
-        return Decision((*facts, DraftEnded(draft_id, Ending.STALE)))  # its sessions wait again
+        return Decision(
+            (*facts, DraftEnded(draft_id, DraftEndReason.STALE))
+        )  # its sessions wait again
     return Decision(facts) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
-def _propose_bibliography(report: PapersChecked, draft: Draft, situation: Situation) -> Decision:
+def _propose_bibliography(
+    report: BibliographyPapersChecked, draft: Draft, situation: Situation
+) -> Decision:
     """Propose the bibliography in ``report``, or end the draft if there is nothing new.
 
     Only a new bibliography replaces the open one. The operator gets no reply about an ended draft, since the
@@ -310,8 +328,8 @@ def _propose_bibliography(report: PapersChecked, draft: Draft, situation: Situat
     """
     draft_id = report.draft
     item = report.item
-    if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
-        ended = Decision((DraftEnded(draft_id, Ending.EMPTY),))
+    if report.body is None or report.outcome is not BibliographyCheckOutcome.PROPOSED:
+        ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY),))
         message = NoBibliography(report.outcome)
         return ended if draft.by.by == OPERATOR else ended + decide_reply(item, message, situation)
     other_ids = (
@@ -319,8 +337,10 @@ def _propose_bibliography(report: PapersChecked, draft: Draft, situation: Situat
         for other_id in list_open_drafts(item, situation.known, draft.purpose)
         if other_id != draft_id
     )
-    replaced = (DraftEnded(other_id, Ending.REPLACED, draft.by) for other_id in other_ids)
-    drafted = Drafted(draft_id, DraftEngine.TEMPLATE, report.body, (Cited(item, report.stamp),))
+    replaced = (DraftEnded(other_id, DraftEndReason.REPLACED, draft.by) for other_id in other_ids)
+    drafted = DraftTextRecorded(
+        draft_id, DraftAuthorKind.TEMPLATE, report.body, (Cited(item, report.stamp),)
+    )
     return Decision((*replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
@@ -331,9 +351,9 @@ def _decide_reaction(judged: DraftJudged, situation: Situation) -> Decision:
         return EMPTY_DECISION
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
-        return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _acknowledge_reaction(
-            judged, situation
-        )
+        return Decision(
+            (DraftEnded(judged.draft, DraftEndReason.REJECTED, by),)
+        ) + _acknowledge_reaction(judged, situation)
     outcome = handlers.decide_approval(judged.draft, by, judged.at, situation)
     if isinstance(outcome, Message):
         return decide_reply(judged.item, outcome, situation)
@@ -356,7 +376,7 @@ def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Deci
     item = written.item.id
     by = written.source.sender
     draft_id = find_draft_in_comment(item, written.comment.id, situation.known)
-    redraft = situation.observed.details.get(Redrafted)
+    redraft = situation.observed.details.get(DraftEditedByPerson)
     right = situation.get_permission(by.id, item.repo)
     if draft_id is None or not right.is_at_least(handlers.APPROVAL_PERMISSION):
         return EMPTY_DECISION
@@ -369,9 +389,9 @@ def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Deci
     if redraft is None:
         return EMPTY_DECISION
     cites = OPEN_DRAFTS.of(situation.known)[draft_id].cites
-    edited = Drafted(
+    edited = DraftTextRecorded(
         draft_id,
-        DraftEngine.PERSON,
+        DraftAuthorKind.PERSON,
         redraft.text,
         cites,
         by=Provenance(by.id, by.login, right),

@@ -8,12 +8,19 @@ from dataclasses import replace
 
 from bot.features.drafts.facts import SectionEnd, SectionEnded
 from bot.frozen import dataclass
-from bot.github.writes.classify import Success, postpone_or_give_up
+from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
-from bot.record.action import Refresh
+from bot.github.writes.task import (
+    FinalCheckResult,
+    GivenUp,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.record.action import RefreshItemAspect
 from bot.record.detail import Details
 from bot.text.section import (
     SectionContent,
@@ -62,16 +69,16 @@ def place_section(body: str, name: str, text: str | None) -> str:
     return new_body
 
 
-async def write_section(task: Task) -> WriteResult:
+async def write_section(task: WriteTask) -> WriteResult:
     """Write ``task.text`` into its section of the issue's body on GitHub, or remove the section if there is no text.
 
     The receipt's ``text`` is the digest of the section, or None if the section was removed.
     """
     current = await fetch_issue_body(task)
-    if not isinstance(current, Success):
+    if not isinstance(current, CallSuccess):
         return postpone_or_give_up(task, current)
     if not _may_write_section(task, find_section(current.body, _get_section_name(task))):
-        return Performed(
+        return WritePerformed(
             200, as_of=task.as_of, already=True, details=_make_outcome_details(SectionEnd.THEIRS)
         )
     try:
@@ -81,9 +88,9 @@ async def write_section(task: Task) -> WriteResult:
     end = SectionEnd.GONE if task.text is None else SectionEnd.WRITTEN
     is_unchanged = new_body == current.body
     written = current if is_unchanged else await write_issue_body(task, new_body)
-    if not isinstance(written, Success):
+    if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
-    return Performed(
+    return WritePerformed(
         written.status,
         text=_digest_task_text(task),
         as_of=task.as_of,
@@ -94,7 +101,7 @@ async def write_section(task: Task) -> WriteResult:
     )
 
 
-async def settle_section(task: Task) -> SettleResult:
+async def settle_section(task: WriteTask) -> SettleResult:
     """Read the section again, and rewrite it if an earlier write arrived late and replaced it.
 
     A section that a person has edited or removed since is left alone.
@@ -102,7 +109,7 @@ async def settle_section(task: Task) -> SettleResult:
     if task.comment is not None:  # Only the notice that the section does not fit was written.
         return await settle_reply(task)
     current = await fetch_issue_body(task)
-    if not isinstance(current, Success):
+    if not isinstance(current, CallSuccess):
         return postpone_or_give_up(task, current)
     current_section = find_section(current.body, _get_section_name(task))
     if (
@@ -110,18 +117,18 @@ async def settle_section(task: Task) -> SettleResult:
         or not current_section.intact
         or hash_section_content(current_section.content) == _digest_task_text(task)
     ):
-        return Settled()
+        return FinalCheckResult()
     try:
         new_body = place_section(current.body, _get_section_name(task), task.text)
     except SectionPlacementError as error:
         return GivenUp(f"no section: {error}", task.tries.uncertain)
     written = await write_issue_body(task, new_body)
-    if not isinstance(written, Success):
+    if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
-    return Settled(rewritten=True, text=_digest_task_text(task), as_of=task.as_of)
+    return FinalCheckResult(rewritten=True, text=_digest_task_text(task), as_of=task.as_of)
 
 
-def _may_write_section(task: Task, current_section: SectionContent | None) -> bool:
+def _may_write_section(task: WriteTask, current_section: SectionContent | None) -> bool:
     """Return whether ecos may write the section: it is unchanged since the last write, or a person approved
     the new text.
     """
@@ -137,14 +144,14 @@ def _may_write_section(task: Task, current_section: SectionContent | None) -> bo
     return task.tries.uncertain and current_section.intact
 
 
-async def _post_does_not_fit_notice(task: Task, reason: str) -> WriteResult:
+async def _post_does_not_fit_notice(task: WriteTask, reason: str) -> WriteResult:
     """Post the notice that the section does not fit, unless it was posted before. The body stays unchanged."""
     notice = _get_write_plan(task).notice
     if notice is None:
-        result: WriteResult = Performed(200, as_of=task.as_of, already=True)
+        result: WriteResult = WritePerformed(200, as_of=task.as_of, already=True)
     else:
         result = await post_reply(replace(task, text=notice))
-    if not isinstance(result, Performed):
+    if not isinstance(result, WritePerformed):
         return result
     return replace(
         result, text=None, details=_make_outcome_details(SectionEnd.UNPLACED), refusal=reason
@@ -156,15 +163,15 @@ def _make_outcome_details(end: SectionEnd) -> Details:
     return Details(SectionEnded(end))
 
 
-def _get_section_name(task: Task) -> str:
-    assert isinstance(task.action, Refresh), "no other action is written here"
+def _get_section_name(task: WriteTask) -> str:
+    assert isinstance(task.action, RefreshItemAspect), "no other action is written here"
     return task.action.aspect
 
 
-def _get_write_plan(task: Task) -> SectionWritePlan:
+def _get_write_plan(task: WriteTask) -> SectionWritePlan:
     assert isinstance(task.plan, SectionWritePlan), "no other aspect is written here"
     return task.plan
 
 
-def _digest_task_text(task: Task) -> str | None:
+def _digest_task_text(task: WriteTask) -> str | None:
     return None if task.text is None else hash_section_content(task.text)

@@ -2,17 +2,17 @@
 
 from collections.abc import Callable
 
-from bot.features.drafts.table import HANDLED_SESSIONS, SECTION_TABLES, Draft, Handled
+from bot.features.drafts.table import HANDLED_SESSIONS, SECTION_TABLES, Draft, HandledSessions
 from bot.record.session import SessionId
 from bot.record.text import CREW_COMMENT_ID, Place
-from bot.state.feature_tables.sessions import SESSIONS, Session, list_item_sessions
+from bot.state.feature_tables.sessions import SESSIONS, SessionRecord, list_item_sessions
 from bot.state.model import State
 from bot.vocabulary import CommentId, DraftId, IssueId, TextId
 
 
-def is_awaiting_draft(session_id: SessionId, session: Session, state: State) -> bool:
+def is_awaiting_draft(session_id: SessionId, session: SessionRecord, state: State) -> bool:
     """Return whether ``session`` is closed and its findings are still to be proposed."""
-    handled = HANDLED_SESSIONS.of(state).get(session.item) or Handled()
+    handled = HANDLED_SESSIONS.of(state).get(session.item) or HandledSessions()
     return session.closed is not None and session_id not in handled.sessions
 
 

@@ -11,12 +11,12 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
-from bot.record.draft import DraftEngine, DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.escape import escape_for_github
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
+from bot.text.outline import read_outline_entries
 from bot.text.plain import sanitize_quotation
 from bot.text.section import strip_sections
 from bot.vocabulary import IssueId, TextId
@@ -114,7 +114,7 @@ def is_link_theory_stale(draft: Draft, state: State) -> bool:
     if has_cited_item_changed(draft, state):
         return True
     source_items = {source.item for source in draft.stands}
-    return draft.engine is not DraftEngine.PERSON and source_items != {
+    return draft.engine is not DraftAuthorKind.PERSON and source_items != {
         *list_source_items(draft.item, state)
     }
 
@@ -147,7 +147,7 @@ def has_outdated_quotation(
     except strict_json.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
-    new_statements = read_entries(
+    new_statements = read_outline_entries(
         parse_markdown(strip_sections(description or "")),
         grammar,
         MAX_FACT_TEXT_LENGTH,

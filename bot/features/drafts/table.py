@@ -5,9 +5,16 @@ from dataclasses import replace
 from enum import StrEnum
 
 from bot.crews.split.step_order import SplitRole
-from bot.features.drafts.facts import SECTION_ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
+from bot.features.drafts.facts import (
+    SECTION_ASPECTS,
+    Cited,
+    QuotedSession,
+    SectionEnd,
+    SectionEnded,
+    StatusMark,
+)
 from bot.frozen import dataclass
-from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.link import Provenance
 from bot.record.session import SessionId
 from bot.record.text import Span
@@ -37,7 +44,7 @@ class Draft:
     spent: ModelUsage = ModelUsage()
     stands: tuple[Cited, ...] = ()
     """The items in the brief, with their stamps."""
-    engine: DraftEngine | None = None
+    engine: DraftAuthorKind | None = None
     body: TextId | None = None
     cites: tuple[Cited, ...] = ()
     """Those items of ``stands`` that ``body`` depends on."""
@@ -51,12 +58,12 @@ class Draft:
     """The time at which a person edited the proposal, by GitHub's clock."""
     sessions: tuple[SessionId, ...] = ()
     """The closed sessions that were waiting for this draft."""
-    quotes: tuple[Quoted, ...] = ()
+    quotes: tuple[QuotedSession, ...] = ()
     """The sessions that the draft quotes, as in ``NotesRead``."""
     extends: DraftId | None = None
     """The approved draft whose section this one repeats, as in ``NotesRead``."""
     since: Instant = Instant(0)
-    news: tuple[Mark, ...] = ()
+    news: tuple[StatusMark, ...] = ()
     """The changes of linked master issues that the draft reports."""
     domain: Span | str = ""
     proposed: Index = Index(0)
@@ -110,7 +117,7 @@ def compute_draft_progress(draft: Draft) -> DraftProgress:
 
 
 @dataclass(frozen=True, slots=True)
-class Section:
+class ApprovedSection:
     """An approved text that ecos maintains as a section of an issue's body."""
 
     draft: DraftId
@@ -128,11 +135,13 @@ class Section:
     """The person who requested the draft."""
     approved: Provenance | None = None
     """The person who approved the draft."""
-    engine: DraftEngine | None = None
+    engine: DraftAuthorKind | None = None
     """Who wrote the text: a template, a crew or a person."""
 
 
-def _follow_transferred_item(section: Section, item: IssueId, new_item: IssueId) -> Section:
+def _follow_transferred_item(
+    section: ApprovedSection, item: IssueId, new_item: IssueId
+) -> ApprovedSection:
     """Add the new repository of a transferred ``item`` to the ``names`` of a section that depends on the item."""
     if all(cited.item != item for cited in section.stands):
         return section
@@ -145,7 +154,7 @@ SECTION_TABLES = {
     purpose: FeatureTable(
         _TABLE_NAME_OVERRIDES.get(purpose, purpose.value),
         IssueId,
-        Section,
+        ApprovedSection,
         moved=_follow_transferred_item,
     )
     for purpose in SECTION_ASPECTS
@@ -155,30 +164,30 @@ LINK_THEORY_SECTIONS = SECTION_TABLES[DraftPurpose.LINK_THEORY]
 
 
 @dataclass(frozen=True, slots=True)
-class Handled:
+class HandledSessions:
     """The closed sessions of an issue whose findings are not proposed again unless somebody asks."""
 
     sessions: tuple[SessionId, ...] = ()
 
 
-HANDLED_SESSIONS = FeatureTable("handled-sessions", IssueId, Handled)
+HANDLED_SESSIONS = FeatureTable("handled-sessions", IssueId, HandledSessions)
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class SeenStatuses:
     """The statuses of an issue's linked master issues when its last update was settled, or else when they
     were linked.
     """
 
-    marks: tuple[Mark, ...] = ()
+    marks: tuple[StatusMark, ...] = ()
 
 
-SEEN_MASTERS = FeatureTable("seen-masters", IssueId, Seen)
+SEEN_MASTERS = FeatureTable("seen-masters", IssueId, SeenStatuses)
 
 
-def get_seen_marks(item: IssueId, state: State) -> tuple[Mark, ...]:
+def get_seen_marks(item: IssueId, state: State) -> tuple[StatusMark, ...]:
     """Return the statuses of its linked master issues that ``item`` has last seen."""
-    return (SEEN_MASTERS.of(state).get(item) or Seen()).marks
+    return (SEEN_MASTERS.of(state).get(item) or SeenStatuses()).marks
 
 
 def list_open_drafts(
@@ -209,7 +218,7 @@ def is_section_edited_by_person(item: IssueId, purpose: DraftPurpose, state: Sta
         return False
     last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
     section = SECTION_TABLES[purpose].of(state).get(item)
-    is_proposal_edited = section is not None and section.engine is DraftEngine.PERSON
+    is_proposal_edited = section is not None and section.engine is DraftAuthorKind.PERSON
     return is_proposal_edited or (
         last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details
     )

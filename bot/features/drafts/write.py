@@ -9,13 +9,18 @@ from bot.features.drafts.body_edits import find_earliest_body_write_time
 from bot.features.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
 from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.section import SectionWritePlan, settle_section, write_section
-from bot.features.drafts.table import SECTION_TABLES, Section
+from bot.features.drafts.table import SECTION_TABLES, ApprovedSection
 from bot.features.drafts.texts import TEXTS
-from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
-from bot.record.action import Refresh
+from bot.record.action import RefreshItemAspect
 from bot.record.draft import DraftPurpose
 from bot.record.payload import Done
 from bot.state.maintained_aspects import MaintainedAspect
@@ -23,11 +28,11 @@ from bot.state.model import State
 from bot.text.section import hash_section_content
 
 
-def _get_approved_section(action: Refresh, state: State) -> Section | None:
+def _get_approved_section(action: RefreshItemAspect, state: State) -> ApprovedSection | None:
     return SECTION_TABLES[DraftPurpose(action.aspect)].of(state).get(action.item)
 
 
-def render_section_text(action: Refresh, audience: Audience) -> str | None:
+def render_section_text(action: RefreshItemAspect, audience: Audience) -> str | None:
     """Return the text that the section should have, or None if there should be none or its words are erased."""
     section = _get_approved_section(action, audience.state)
     if section is None or not all(map(audience.can_name_repo, section.names)):
@@ -36,7 +41,9 @@ def render_section_text(action: Refresh, audience: Audience) -> str | None:
     return audience.words(section.body)
 
 
-def attach_section_text(task: Task, action: Refresh, audience: Audience) -> Task:
+def attach_section_text(
+    task: WriteTask, action: RefreshItemAspect, audience: Audience
+) -> WriteTask:
     """Return ``task`` with the section's text, and with a plan that says what ecos wrote there last.
 
     A person's approval allows overwriting an edited section only until the approved text has been written.
@@ -66,7 +73,7 @@ def _does_section_exist(done: Done) -> bool | None:
     return False if SectionEnded(SectionEnd.GONE) in done.details else None
 
 
-def _describe_section_write(action: Refresh, log: LogFormatter) -> str:
+def _describe_section_write(action: RefreshItemAspect, log: LogFormatter) -> str:
     section = get_purpose_definition(DraftPurpose(action.aspect)).undo_name
     return f"update the {section} of {log.format_item(action.item)}"
 
@@ -77,9 +84,9 @@ MAINTAINED_ASPECTS = tuple(
 )
 
 _SECTION_WRITE = WriteKind(
-    action=Refresh,
+    action=RefreshItemAspect,
     target=make_item_target("body"),
-    urgency=Urgency.ANSWER,
+    urgency=WritePriority.ANSWER,
     late_duplicate=LateWriteHarm.STALE,
     perform=write_section,
     settle=settle_section,

@@ -3,19 +3,19 @@
 It uses the receipt of the newer reply, so that no reply is collapsed before its successor is on GitHub.
 """
 
-from bot.features.folding.write import Minimize
+from bot.features.folding.write import MinimizeComment
 from bot.frozen import dataclass
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Done, Received
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -27,7 +27,7 @@ MAX_REPLIES_PER_THREAD = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Answered:
+class AnswerReply:
     """A reply of ecos that only answers questions, and so can become outdated."""
 
     comment: CommentId
@@ -35,7 +35,7 @@ class Answered:
     """The questions of this reply that no newer reply answers."""
 
 
-ANSWERING_REPLIES = FeatureTable("answered", IssueId, tuple[Answered, ...])
+ANSWERING_REPLIES = FeatureTable("answered", IssueId, tuple[AnswerReply, ...])
 """For each thread, the replies that can still become outdated."""
 OUTDATED_REPLIES = FeatureTable("outdated-replies", CommentId, IssueId, item=lambda _, item: item)
 """The outdated replies, each with its thread, until ecos decides to collapse them."""
@@ -63,7 +63,7 @@ def _record_posted_reply(
     """Remember the questions that a posted reply answers, and mark the earlier replies that it replaces as outdated."""
     reply = pending.action
     assert isinstance(reply, Reply)
-    questions = {message.question_key for message in reply.messages}
+    questions = {message.answered_question_key for message in reply.messages}
     if done.comment is None or not any(questions) or reply.item not in branch.items:
         return
     current_replies = []
@@ -71,11 +71,11 @@ def _record_posted_reply(
         if remaining_questions := tuple(
             question for question in earlier.questions if question not in questions
         ):
-            current_replies.append(Answered(earlier.comment, remaining_questions))
+            current_replies.append(AnswerReply(earlier.comment, remaining_questions))
         elif reply.folds:
             OUTDATED_REPLIES.put(branch, earlier.comment, reply.item, None)
     if all(questions):
-        current_replies.append(Answered(done.comment, tuple(sorted(questions))))
+        current_replies.append(AnswerReply(done.comment, tuple(sorted(questions))))
     if current_replies:
         ANSWERING_REPLIES.put(
             branch, reply.item, tuple(current_replies[-MAX_REPLIES_PER_THREAD:]), None
@@ -90,7 +90,7 @@ class OutdatedWatcher(FeatureWorker):
     Each reply has one cause, so reporting it is idempotent across leaders.
     """
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._proposed: set[CommentId] = set()
 
@@ -124,11 +124,13 @@ def decide_outdated_reply(inbound: Inbound, situation: Situation) -> Decision:
     comment = inbound.comment
     if comment not in OUTDATED_REPLIES.of(situation.known):  # its issue is gone
         return EMPTY_DECISION
-    return Decision((ReplyRetired(item, comment),), (Minimize(item, comment),))
+    return Decision((ReplyRetired(item, comment),), (MinimizeComment(item, comment),))
 
 
 RECEIPT = ReceiptHandler(Reply, _record_posted_reply)
-FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED_REPLIES.discard(branch, fact.comment))
+FOLD = FactFold(
+    ReplyRetired, lambda branch, fact, *_: OUTDATED_REPLIES.discard(branch, fact.comment)
+)
 LOG_DESCRIPTIONS = (
     LogDescription(
         ReplyOutdated,

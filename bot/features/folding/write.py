@@ -8,11 +8,21 @@ from typing import Any
 
 from bot.github.objects import build_unexpected_answer_error, parse_shape, to_actor
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.classify import (
+    CallSuccess,
+    PermanentRefusal,
+    postpone_or_give_up,
+    send_and_classify,
+)
 from bot.github.writes.own_comments import ThreadComment, build_comment_path
 from bot.github.writes.single_call import resend_planned_call, send_mutation
-from bot.github.writes.task import Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId, UserId
@@ -24,27 +34,27 @@ MINIMIZE_MUTATION = (
 
 
 @kind("minimize")
-class Minimize(Action):
+class MinimizeComment(Action):
     """The action that hides a comment of ecos as outdated."""
 
     item: IssueId
     comment: CommentId
 
 
-async def minimize_comment(task: Task) -> WriteResult:
+async def minimize_comment(task: WriteTask) -> WriteResult:
     """Hide a comment of ecos on GitHub as outdated, unless it is gone, pinned or hidden already."""
-    assert isinstance(task.action, Minimize), "no other action is written here"
+    assert isinstance(task.action, MinimizeComment), "no other action is written here"
     call = Call(task.installation, "GET", build_comment_path(task, task.action.comment))
     response = await send_and_classify(task, call, partial(_parse_hideable_node_id, task.me))
-    if isinstance(response, Success):
+    if isinstance(response, CallSuccess):
         if response.body is None:
-            return Performed(response.status, already=True)
+            return WritePerformed(response.status, already=True)
         response = await send_mutation(task, MINIMIZE_MUTATION, id=response.body)
     match response:
-        case Success():
-            return Performed(response.status, request_id=response.request_id)
-        case Denied(status=404 | 410):
-            return Performed(response.status, already=True)
+        case CallSuccess():
+            return WritePerformed(response.status, request_id=response.request_id)
+        case PermanentRefusal(status=404 | 410):
+            return WritePerformed(response.status, already=True)
         case _:
             return postpone_or_give_up(task, response)
 
@@ -64,9 +74,9 @@ def _parse_hideable_node_id(own_user: UserId, body: Any) -> str | None:
 
 
 WRITE = WriteKind(
-    action=Minimize,
+    action=MinimizeComment,
     target=make_item_target("outdated"),
-    urgency=Urgency.KEPT,
+    urgency=WritePriority.KEPT,
     late_duplicate=LateWriteHarm.NONE,
     perform=minimize_comment,
     settle=resend_planned_call,

@@ -10,10 +10,10 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_timestamp
 from bot.record.fact import RepositoryObserved
 from bot.record.import_pages import ImportAdvanced, ImportBegun, PageListed
-from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot, WorkFailed
+from bot.record.inbound import BackgroundWorkFailed, FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
 from bot.state import imports
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.imports import SCANS, Scan
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, RepoId
@@ -44,7 +44,7 @@ class RepositoryNamed(FeatureInbound):
 
 
 @kind("scanned")
-class Scanned(Fact):
+class RepositoryScanned(Fact):
     """Records the result of a repository's scan."""
 
     repo: RepoId
@@ -61,19 +61,19 @@ def _derive_progress_fact(inbound: Inbound, state: State) -> Fact | None:
     match inbound:
         case PageListed(source, since, step=step) if step and source.repository:
             return ImportAdvanced(source.repository.id, since, step)
-        case WorkFailed(repo=repo) if repo is not None:
+        case BackgroundWorkFailed(repo=repo) if repo is not None:
             return ImportBegun(repo, Instant(0))
         case RescanAsked(item, changed):
             return ImportBegun(item.repo, changed)
         case ScanEnded(item, scan):
-            return Scanned(item.repo, scan)
+            return RepositoryScanned(item.repo, scan)
         case RepositoryNamed(item, repository) if item.repo not in state.repositories:
             return RepositoryObserved(repository, None)
         case _:
             return None
 
 
-def _store_scan(branch: State, fact: Scanned, index: Index, now: Instant) -> None:
+def _store_scan(branch: State, fact: RepositoryScanned, index: Index, now: Instant) -> None:
     SCANS.put(branch, fact.repo, fact.scan, None)
 
 
@@ -82,10 +82,10 @@ def _describe_imported_page(fact: ImportAdvanced, log: LogFormatter) -> str:
     return f"{page} of {fact.step.what} of {log.format_repository(fact.repo)} is read"
 
 
-FOLDS: tuple[Fold[Any], ...] = (
-    Fold(ImportAdvanced, imports.record_import_step),
-    Fold(ImportBegun, imports.begin_reimport),
-    Fold(Scanned, _store_scan),
+FOLDS: tuple[FactFold[Any], ...] = (
+    FactFold(ImportAdvanced, imports.record_import_step),
+    FactFold(ImportBegun, imports.begin_reimport),
+    FactFold(RepositoryScanned, _store_scan),
 )
 LOG_DESCRIPTIONS: tuple[LogDescription[Any], ...] = (
     LogDescription(ImportAdvanced, _describe_imported_page),
@@ -95,7 +95,9 @@ LOG_DESCRIPTIONS: tuple[LogDescription[Any], ...] = (
             f"{log.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}"
         ),
     ),
-    LogDescription(Scanned, lambda fact, log: f"{log.format_repository(fact.repo)} is scanned"),
+    LogDescription(
+        RepositoryScanned, lambda fact, log: f"{log.format_repository(fact.repo)} is scanned"
+    ),
     LogDescription(
         RescanAsked,
         lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} began",

@@ -4,15 +4,15 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.github.writes.label import Label, is_own_label_present
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import get_link_repos
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.say.proposal import AdoptionScope
-from bot.record.action import BLOCKED_LABEL, Action, Refresh
-from bot.record.inbound import Inbound, SweepDue
+from bot.record.action import BLOCKED_LABEL, Action, RefreshItemAspect
+from bot.record.inbound import Inbound, ItemRefreshSweepDue
 from bot.record.payload import Done
 from bot.state import table
 from bot.state.feature_tables.claims import MARKS, get_stored_marks
@@ -21,15 +21,15 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.repo_settings import get_blocked_label, resolve_settings
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, Relation
-from bot.work.references import find_items_with_references
+from bot.work.references import find_items_whose_texts_state_blockers
 
 TEXTS = MessageTemplates(__file__)
 
 
-def attach_label(task: Task, action: Refresh, audience: Audience) -> Task:
+def attach_label(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the name of the "blocked" label, and with whether the item should have it."""
     label = get_blocked_label(audience.state, action.item.repo)
     own_label = audience.state.own.get((action.item, action.aspect))
@@ -39,7 +39,7 @@ def attach_label(task: Task, action: Refresh, audience: Audience) -> Task:
     return replace(task, plan=Label(label, former_label), present=present)
 
 
-def describe_label_write(action: Refresh, audience: Audience) -> str:
+def describe_label_write(action: RefreshItemAspect, audience: Audience) -> str:
     """Return a short text for a preview, which says whether the item's label should be on or off."""
     label = get_blocked_label(audience.state, action.item.repo)
     is_on = label is not None and _needs_label(action.item, audience)
@@ -50,13 +50,13 @@ def _needs_label(item: IssueId, audience: Audience) -> bool:
     """Return whether ``item`` has a blocker, other than those for which a person undid the label."""
     work = audience.work
     links = audience.state.include_unreachable_repos().links
-    blockers = (*work.find_blockers(item), *work.list_unreachable_blockers(item))
+    blockers = (*work.find_blockers(item), *work.list_blockers_in_unreachable_repos(item))
     return any(links[blocker.link].may_cause_blocked_label for blocker in blockers) or bool(
-        work.list_unresolved_references(item)
+        work.list_unresolved_blocker_references(item)
     )
 
 
-def request_sweep_if_outdated(item: IssueId, audience: Audience) -> SweepDue | None:
+def request_sweep_if_outdated(item: IssueId, audience: Audience) -> ItemRefreshSweepDue | None:
     """Return a request to sweep ``item`` if its "blocked" label is out of date.
 
     A label that a person set never counts as out of date.
@@ -68,9 +68,9 @@ def request_sweep_if_outdated(item: IssueId, audience: Audience) -> SweepDue | N
     is_own_label = (item, BLOCKED_LABEL) in state.own
     needs_label = _needs_label(item, audience)
     has_label = is_own_label or (
-        needs_label and hash_label(label) in get_stored_marks(item, state).marks.labels
+        needs_label and hash_label_as_skill(label) in get_stored_marks(item, state).marks.labels
     )
-    return None if has_label is needs_label else SweepDue((item,))
+    return None if has_label is needs_label else ItemRefreshSweepDue((item,))
 
 
 def _record_label_removal(
@@ -81,9 +81,12 @@ def _record_label_removal(
     Otherwise the label would count as a hold until its webhook arrives.
     """
     action = pending.action
-    if action == Refresh(action.item, BLOCKED_LABEL) and is_own_label_present(done) is False:
+    if (
+        action == RefreshItemAspect(action.item, BLOCKED_LABEL)
+        and is_own_label_present(done) is False
+    ):
         item_marks = get_stored_marks(action.item, branch)
-        removed_digest = hash_label(get_blocked_label(branch, action.item.repo) or "")
+        removed_digest = hash_label_as_skill(get_blocked_label(branch, action.item.repo) or "")
         if removed_digest in item_marks.marks.labels:
             marks = replace(
                 item_marks.marks,
@@ -94,7 +97,7 @@ def _record_label_removal(
             MARKS.put(branch, action.item, replace(item_marks, marks=marks), index)
 
 
-RECEIPT = ReceiptHandler(Refresh, _record_label_removal)
+RECEIPT = ReceiptHandler(RefreshItemAspect, _record_label_removal)
 
 
 def render_label_preview(reach: AdoptionScope) -> Markdown | None:
@@ -103,10 +106,13 @@ def render_label_preview(reach: AdoptionScope) -> Markdown | None:
     label = resolve_settings(audience.state, audience.where).blocked_label
     blocked = {
         item
-        for item in {*audience.state.links_of, *find_items_with_references(audience.state)}
+        for item in {
+            *audience.state.links_of,
+            *find_items_whose_texts_state_blockers(audience.state),
+        }
         if audience.can_see_item(item) and get_blocked_label(audience.state, item.repo) == label
         if any(reach.shows(item, blocker.link) for blocker in audience.work.find_blockers(item))
-        or (reach.covers(item) and audience.work.list_unresolved_references(item))
+        or (reach.covers(item) and audience.work.list_unresolved_blocker_references(item))
     }
     if label is None:
         return None
@@ -124,10 +130,10 @@ def list_label_refreshes(
             item,
             BLOCKED_LABEL,
         ) in after.own:
-            yield Refresh(item, BLOCKED_LABEL)
+            yield RefreshItemAspect(item, BLOCKED_LABEL)
     for item in sorted({*_list_affected_dependants(changes)}):
         if get_blocked_label(after, item.repo) is not None:
-            yield Refresh(item, BLOCKED_LABEL)
+            yield RefreshItemAspect(item, BLOCKED_LABEL)
 
 
 def _may_be_blocked(item: IssueId, state: State) -> bool:

@@ -11,10 +11,15 @@ from bot.features.labels.blocked_label import (
 )
 from bot.features.labels.undo import FOLDS, LOG_DESCRIPTIONS, MESSAGE_RENDERERS, REVERSAL
 from bot.github.writes.label import is_own_label_present, settle_label, write_label
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
-from bot.record.action import BLOCKED_LABEL, Refresh
+from bot.record.action import BLOCKED_LABEL, RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
 LABELS = Feature(
@@ -24,10 +29,10 @@ LABELS = Feature(
     undo_handlers=(REVERSAL,),
     write_kinds=(
         WriteKind(
-            action=Refresh,
+            action=RefreshItemAspect,
             aspect=BLOCKED_LABEL,
             target=make_item_target("blocked-label"),
-            urgency=Urgency.KEPT,
+            urgency=WritePriority.KEPT,
             late_duplicate=LateWriteHarm.STALE,
             perform=write_label,
             settle=settle_label,

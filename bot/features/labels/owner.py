@@ -11,7 +11,7 @@ from bot.record.fact import Fact
 from bot.record.inbound import Inbound, ItemWritten
 from bot.record.kind import kind
 from bot.state import graph
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.text.skills import hash_exact_label_name
 from bot.vocabulary import Duration, Index, Instant, IssueId
@@ -56,7 +56,7 @@ def _forget_own_label(branch: State, fact: LabelTakenOver, index: Index, now: In
     graph.bump_item_version(branch, fact.item, index)
 
 
-FOLD = Fold(LabelTakenOver, _forget_own_label)
+FOLD = FactFold(LabelTakenOver, _forget_own_label)
 LOG_DESCRIPTION = LogDescription(
     LabelTakenOver,
     lambda fact, log: (

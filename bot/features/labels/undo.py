@@ -13,7 +13,7 @@ from bot.record.kind import kind
 from bot.record.link import Link, Provenance
 from bot.record.message import Message
 from bot.state import graph
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.templates import MessageTemplates
@@ -59,7 +59,7 @@ def _list_undoable_labels(item: IssueId, state: State) -> Iterator[UndoableAct]:
     if own_label is None or own_label.text is None or not blockers:
         return
     # An unresolved reference would keep the label; only a correction of its text ends that.
-    if not build_work_for_readers(state, item.repo).list_unresolved_references(item):
+    if not build_work_for_readers(state, item.repo).list_unresolved_blocker_references(item):
         yield UndoableAct(item, "label", own_label.at, blockers[-1])
 
 
@@ -83,7 +83,7 @@ def _render_label_removed(message: LabelRemoved, audience: Audience) -> str:
 
 
 REVERSAL = UndoHandler(_list_undoable_labels, _undo_label)
-FOLDS = (Fold(LabelDeclined, _fold_label_declined),)
+FOLDS = (FactFold(LabelDeclined, _fold_label_declined),)
 MESSAGE_RENDERERS = (MessageRenderer(LabelRemoved, _render_label_removed),)
 LOG_DESCRIPTIONS = (
     LogDescription(

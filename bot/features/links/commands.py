@@ -2,7 +2,7 @@
 
 from typing import TypeVar
 
-from bot.commands.arguments import Arguments, ArgumentSlot
+from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.canonical import (
     CanonicalWords,
     format_reference,
@@ -12,7 +12,7 @@ from bot.commands.canonical import (
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import Permission, Relation
 
 
@@ -20,11 +20,11 @@ from bot.vocabulary import Permission, Relation
 class Link(Command):
     """The command ``/ecos link``, which states that ``source`` has ``relation`` to ``target``."""
 
-    target: Mention
+    target: ItemMention
     relation: Relation = Relation.RELATES
     inverse: bool = False
     """Whether the relation goes the other way, from ``target`` to ``source``."""
-    source: Mention | None = None
+    source: ItemMention | None = None
     """``None`` means the item in whose thread the command is."""
 
 
@@ -32,28 +32,28 @@ class Link(Command):
 class Unlink(Command):
     """The command ``/ecos unlink``, which removes what :class:`Link` with the same arguments states."""
 
-    target: Mention
+    target: ItemMention
     relation: Relation | None = None
     """``None`` means all relations."""
     inverse: bool = False
-    source: Mention | None = None
+    source: ItemMention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Confirm(Command):
     """The command ``/ecos confirm``, which turns somebody else's mention into a confirmed link."""
 
-    target: Mention
+    target: ItemMention
     relation: Relation | None = None
     """``None`` means all relations, and then ``inverse`` is ignored."""
     inverse: bool = False
-    source: Mention | None = None
+    source: ItemMention | None = None
 
 
 Among = TypeVar("Among", Unlink, Confirm)
 
 
-def _build_link_command(arguments: Arguments) -> Link:
+def _build_link_command(arguments: ParsedArguments) -> Link:
     relation = arguments.relation
     return Link(
         _require_target(arguments),
@@ -63,7 +63,7 @@ def _build_link_command(arguments: Arguments) -> Link:
     )
 
 
-def _build_existing_link_command(command_class: type[Among], arguments: Arguments) -> Among:
+def _build_existing_link_command(command_class: type[Among], arguments: ParsedArguments) -> Among:
     """Build an ``Unlink`` or ``Confirm`` command. It applies to all relations, unless one is named."""
     relation = arguments.relation
     return command_class(
@@ -79,7 +79,7 @@ def _format_arguments(command: Link | Unlink | Confirm) -> CanonicalWords:
     return (format_reference(command.target), *relation, *format_source_argument(command.source))
 
 
-def _require_target(arguments: Arguments) -> Mention:
+def _require_target(arguments: ParsedArguments) -> ItemMention:
     assert arguments.target is not None, "TARGET is among the needs"
     return arguments.target
 

@@ -33,17 +33,17 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.guesses import find_guessed_links
 from bot.orchestrator.say.log_text import LogDescription, format_provenance
-from bot.record.fact import DELETED_TEXT_TIME, OperatorAnswered
+from bot.record.fact import DELETED_TEXT_TIME, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
-from bot.record.message import MistakeKind, MistakeNoted, NotRun
-from bot.record.observed import Change, Hindrance
+from bot.record.link import Link, LinkAddedByCommand, LinkMentionConfirmed, Origin, Provenance
+from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
+from bot.record.observed import Change, LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.keys import make_item_key
 from bot.state.model import Proof, State
 from bot.state.visibility import may_link_items
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import IssueId, Relation, RepoId, TextId
 from bot.work.pulls import has_pull_as_parent
 
@@ -65,10 +65,10 @@ def decide_link_call(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, LinkCalled):
         return EMPTY_DECISION
     if find_thread_for_link(inbound.link, {inbound.item.repo}, situation.known) is None:
-        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     origin = Origin(inbound.item)  # without a thread, `closes` would count as the holder's `done`
-    declared = LinkDeclared(inbound.link, origin, inbound.provenance, situation.now)
-    return Decision((*_declare_link(declared, situation.known).facts, OperatorAnswered(())))
+    declared = LinkAddedByCommand(inbound.link, origin, inbound.provenance, situation.now)
+    return Decision((*_declare_link(declared, situation.known).facts, TerminalCommandAnswered(())))
 
 
 def find_thread_for_link(link: Link, repos: Container[RepoId], state: State) -> IssueId | None:
@@ -99,12 +99,12 @@ def _handle_link_command(
         and record.native.declined is not None
         and speaker.is_late_and_written_before(record.native.heard_at)
     ):
-        return CommandAnswer(NotRun(Hindrance.OVERRULED, "link"))
-    declared = LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at)
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "link"))
+    declared = LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at)
     return _declare_link(declared, situation.known)
 
 
-def _declare_link(declared: LinkDeclared, state: State) -> CommandAnswer:
+def _declare_link(declared: LinkAddedByCommand, state: State) -> CommandAnswer:
     """Return the reply and the facts for declaring a link, which may exist already or be refused."""
     link = declared.link
     record = state.links.get(declared.link)
@@ -117,7 +117,7 @@ def _declare_link(declared: LinkDeclared, state: State) -> CommandAnswer:
     return CommandAnswer(LinkConfirmed(link), (declared,))
 
 
-def _list_added_dependencies(command: syntax.Link) -> tuple[Mention, ...]:
+def _list_added_dependencies(command: syntax.Link) -> tuple[ItemMention, ...]:
     """Return the mention of the dependency that ``command`` adds, if it adds one.
 
     An item outside the ecosystem can only be linked as a dependency.
@@ -128,7 +128,7 @@ def _list_added_dependencies(command: syntax.Link) -> tuple[Mention, ...]:
 
 def _list_ends_that_may_lose_blockers(
     command: syntax.Link | syntax.Confirm,
-) -> tuple[Mention | None, ...]:
+) -> tuple[ItemMention | None, ...]:
     """Return the mentions of both ends of the link, or nothing if its relation cannot take a blocker away."""
     is_harmless = command.relation in (Relation.DEPENDS_ON, Relation.USES)
     return () if is_harmless else (command.source, command.target)
@@ -167,7 +167,7 @@ def _handle_unlink_command(
             if not _is_stated_by_newer_text((link,), speaker, situation.known)
         )
     elif _is_stated_by_newer_text(matching_links, speaker, situation.known):
-        return CommandAnswer(NotRun(Hindrance.EDITED, "unlink"))
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EDITED, "unlink"))
     removed_links = tuple(
         link for link in matching_links if records[link].declaration or records[link].active_proofs
     )
@@ -201,7 +201,7 @@ def _handle_confirm_command(
     unconfirmed = (link for link in existing_links if not records[link].is_confirmed)
     links = tuple(link for link in unconfirmed if _matches_confirm_command(link, command, ends))
     if _is_stated_by_newer_text(links, speaker, situation.known):
-        return CommandAnswer(NotRun(Hindrance.EDITED, "confirm"))
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EDITED, "confirm"))
     if not links:
         guessed = tuple(
             link
@@ -211,11 +211,14 @@ def _handle_confirm_command(
         if not guessed:
             return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
         declared = (
-            LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at) for link in guessed
+            LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at)
+            for link in guessed
         )
         return CommandAnswer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
-        LinkVouched(link, speaker.provenance, _list_proof_text_ids(records[link].active_proofs))
+        LinkMentionConfirmed(
+            link, speaker.provenance, _list_proof_text_ids(records[link].active_proofs)
+        )
         for link in links
     )
     return CommandAnswer(MentionsConfirmed(links), facts)
@@ -234,7 +237,7 @@ def _is_stated_by_newer_text(links: tuple[Link, ...], speaker: Speaker, state: S
                 and speaker.is_late_and_written_before(statement.at)
             ):
                 return True
-        elif Change(origin.item, Hindrance.EDITED) in speaker.late.changes:
+        elif Change(origin.item, LateCommandSkipReason.EDITED) in speaker.late.changes:
             return True
     return False
 
@@ -242,10 +245,12 @@ def _is_stated_by_newer_text(links: tuple[Link, ...], speaker: Speaker, state: S
 def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> CommandSubject:
     """Return what a link command is about, which ecos needs to decide whether a late command still applies."""
     ends = command.source, command.target
-    edits = () if isinstance(command, syntax.Link) else (Hindrance.EDITED,)
+    edits = () if isinstance(command, syntax.Link) else (LateCommandSkipReason.EDITED,)
     if isinstance(command, syntax.Unlink):
         return CommandSubject(ends, inspects=edits, matter="link", undoes=True, is_lasting=True)
-    return CommandSubject(ends, (Hindrance.CLOSED,), edits, matter="link", is_lasting=True)
+    return CommandSubject(
+        ends, (LateCommandSkipReason.CLOSED,), edits, matter="link", is_lasting=True
+    )
 
 
 def _list_proof_text_ids(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:

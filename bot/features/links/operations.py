@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from bot.api.arguments import Arguments, Item, Outcome, build_success
-from bot.api.operation import Effect, Handler, HandlerParts, Tool
+from bot.api.operation import Handler, HandlerParts, OperationEffect, Tool
 from bot.errors import UserMistake
 from bot.vocabulary import Relation
 
@@ -63,4 +63,6 @@ def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
     return link
 
 
-LINK = Tool("work.link", Link, Outcome, _make_link_handler, Effect.IDEMPOTENT, title="Link items")
+LINK = Tool(
+    "work.link", Link, Outcome, _make_link_handler, OperationEffect.IDEMPOTENT, title="Link items"
+)

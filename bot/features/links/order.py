@@ -16,12 +16,12 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.message import Message
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 from bot.work.status import build_work_for_readers
-from bot.work.status_inputs import find_status_inputs
+from bot.work.status_inputs import find_items_to_read_for_status
 
 
 @kind("order-overruled")
@@ -57,10 +57,10 @@ def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iter
             mention, repository.snapshot if repository else None, state
         )
         waiting_item = resolved[1] if resolved else None
-    if waiting_item is not None and build_work_for_readers(state, None).find_predecessors(
-        waiting_item
-    ):
-        yield from map(make_item_key, find_status_inputs(waiting_item, state))
+    if waiting_item is not None and build_work_for_readers(
+        state, None
+    ).find_predecessors_in_plan_order(waiting_item):
+        yield from map(make_item_key, find_items_to_read_for_status(waiting_item, state))
 
 
 def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:
@@ -78,7 +78,7 @@ def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> st
     )
 
 
-FOLD = Fold(OrderOverruled, _fold_overruling)
+FOLD = FactFold(OrderOverruled, _fold_overruling)
 RENDERER = MessageRenderer(OverrulingConfirmed, _render_confirmation)
 DESCRIPTION = LogDescription(
     OrderOverruled,

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.fact import EvidenceStated, ItemObserved
+from bot.record.fact import ItemObserved, LinkEvidenceStated
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
@@ -21,13 +21,13 @@ class NamedEarly(FeatureWorker):
     The state lists the missing items of each statement, so a new term continues the work of the last one.
     """
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._origins_by_missing_item: defaultdict[IssueId, set[Origin]] = defaultdict(set)
         """For each item that does not exist yet, the texts that name it."""
         self._reopened: set[IssueId] = set()
         self._due_origins: set[Origin] = set()
-        self._wake_signal = Signal(context.scheduler)
+        self._wake_signal = WakeSignal(context.scheduler)
 
     @property
     def busy(self) -> bool:
@@ -39,7 +39,7 @@ class NamedEarly(FeatureWorker):
 
     def on_decision(self, decided: Decided) -> None:
         for fact in decided.facts:
-            if type(fact) is EvidenceStated:
+            if type(fact) is LinkEvidenceStated:
                 for item in fact.missing:
                     self._origins_by_missing_item[item].add(fact.origin)
             elif type(fact) is ItemObserved and (self._origins_by_missing_item or self._reopened):

@@ -10,8 +10,8 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.log_text import LogDescription, format_provenance
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler, find_link_stated_time
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclined, Provenance
-from bot.state.fold.facts import Fold
+from bot.record.link import Link, LinkDeclinedByCommand, Provenance
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.state.visibility import may_readers_know
@@ -19,14 +19,14 @@ from bot.vocabulary import Index, Instant, IssueId
 
 
 @dataclass(frozen=True, slots=True)
-class Unlinking:
+class LastUnlink:
     """The links that the last ``/ecos unlink`` in a thread removed, and its time."""
 
     links: tuple[Link, ...]
     at: Instant
 
 
-LAST_UNLINKS = FeatureTable("unlinked", IssueId, Unlinking)
+LAST_UNLINKS = FeatureTable("unlinked", IssueId, LastUnlink)
 
 
 @kind("links-removed")
@@ -39,9 +39,13 @@ class LinksRemoved(Fact):
     at: Instant
 
 
-def build_decline_facts(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclined, ...]:
+def build_decline_facts(
+    links: tuple[Link, ...], speaker: Speaker
+) -> tuple[LinkDeclinedByCommand, ...]:
     """Return the facts that remove ``links`` on behalf of ``speaker``."""
-    return tuple(LinkDeclined(link, speaker.provenance, native_stays=True) for link in links)
+    return tuple(
+        LinkDeclinedByCommand(link, speaker.provenance, native_stays=True) for link in links
+    )
 
 
 def _list_undoable_links(item: IssueId, state: State) -> Iterator[UndoableAct]:
@@ -99,14 +103,14 @@ def _explain_how_to_relink(
 
 
 def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
-    LAST_UNLINKS.put(branch, fact.item, Unlinking(fact.links, fact.at), index)
+    LAST_UNLINKS.put(branch, fact.item, LastUnlink(fact.links, fact.at), index)
 
 
 REVERSALS = (
     UndoHandler(_list_undoable_links, _undo_link),
     UndoHandler(_list_unlink_acts, _explain_how_to_relink, offered=False),
 )
-FOLDS = (Fold(LinksRemoved, _store_last_unlink),)
+FOLDS = (FactFold(LinksRemoved, _store_last_unlink),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         LinksRemoved,

@@ -9,9 +9,9 @@ from bot.errors import Outage
 from bot.github import reader
 from bot.github.pulls import fetch_pull_branches
 from bot.orchestrator.inputs import upstream
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.inbound import LookDue
+from bot.record.inbound import ItemPollDue
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.imports import is_scan_installation
@@ -57,7 +57,7 @@ class Watcher(FeatureWorker):
             return  # The next poll asks again.
         if changed:
             cause = f"{CAUSE_PREFIX}:{item.repo}/{item.number}@{context.state.applied}"
-            await context.propose(Received(LookDue(item)), cause)
+            await context.propose(Received(ItemPollDue(item)), cause)
 
 
 def _list_items_to_poll(state: State) -> list[IssueId]:
@@ -72,7 +72,7 @@ def _list_items_to_poll(state: State) -> list[IssueId]:
     return sorted({*upstream.list_followed_items(state), *awaited})
 
 
-async def _has_changed_on_github(item: IssueId, context: Context) -> bool:
+async def _has_changed_on_github(item: IssueId, context: WorkerContext) -> bool:
     state = context.state
     send = partial(context.send, background=True)
     stored_item = state.items.get(item)

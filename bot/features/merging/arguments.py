@@ -6,7 +6,7 @@ MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosy
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class ShownPull:
     """A pull request with the head commit and the name of the base branch that a person was shown."""
 
     item: str
@@ -15,7 +15,7 @@ class Shown:
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class MergeListRow:
     """One pull request or issue in a ``MergeList``."""
 
     item: str
@@ -45,13 +45,13 @@ class MergeList:
     item: str
     is_on: bool
     is_laptop: bool
-    pulls: tuple[Row, ...]
+    pulls: tuple[MergeListRow, ...]
     """What a new request would merge, in order."""
-    left_out: tuple[Row, ...]
-    request: tuple[Row, ...]
+    left_out: tuple[MergeListRow, ...]
+    request: tuple[MergeListRow, ...]
     """The pull requests of the last request, each with its stage."""
     is_running: bool
-    warnings: tuple[Row, ...] = ()
+    warnings: tuple[MergeListRow, ...] = ()
     """What is unfinished, although it does not stop the merge."""
     is_merged: bool = False
     """Whether all the work is merged already."""
@@ -62,6 +62,6 @@ class RequestMerge:
     """Asks to merge ``pulls`` of the plan or pull request ``item``, or with ``cancel`` to cancel its merge."""
 
     item: str
-    pulls: tuple[Shown, ...] = ()
+    pulls: tuple[ShownPull, ...] = ()
     despite_checks: bool = False
     cancel: bool = False

@@ -8,12 +8,16 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import Flaw, list_open_repair_requests, list_repair_causes
+from bot.state.feature_tables.repairs import (
+    RepairReason,
+    list_open_repair_requests,
+    list_repair_causes,
+)
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
-class Concern(StrEnum):
+class CaveatKind(StrEnum):
     """What is unfinished about a pull request. ``MISSING`` is about an issue of the plan."""
 
     REPAIR_RUNS = "repair-runs"
@@ -24,21 +28,21 @@ class Concern(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Caveat:
+class MergeCaveat:
     """A warning that ``item`` is unfinished, which does not stop the merge."""
 
     item: IssueId
-    why: Concern
+    why: CaveatKind
 
 
-def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[Caveat]:
+def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` that is still to be changed or tested."""
-    return [Caveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
+    return [MergeCaveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
 
 
 def list_missing_issues(
     parts: Collection[IssueId], pulls: Collection[IssueId], audience: Audience
-) -> list[Caveat]:
+) -> list[MergeCaveat]:
     """Return a warning for each open issue among ``parts`` that none of ``pulls`` closes.
 
     A sub-plan with open work gets no warning itself, since its parts stand for it.
@@ -46,20 +50,20 @@ def list_missing_issues(
     state = audience.state
     included = {issue for pull in pulls for issue in list_issues_of_pull(pull, state)}
     return [
-        Caveat(part, Concern.MISSING)
+        MergeCaveat(part, CaveatKind.MISSING)
         for part in sorted(set(parts) - included)
         if audience.is_open(part) and not is_pull(part, audience)
-        if not audience.work.find_open_work(part)
+        if not audience.work.find_open_child_work_items(part)
     ]
 
 
-def _find_concern(pull: IssueId, state: State) -> Concern | None:
+def _find_concern(pull: IssueId, state: State) -> CaveatKind | None:
     """Return why ``pull`` is unfinished, such as a running repair or requested changes, or ``None``."""
     if any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values()):
-        return Concern.REPAIR_RUNS
+        return CaveatKind.REPAIR_RUNS
     requested = {request.flaw for request in list_open_repair_requests(pull, state)}
-    if requested & {Flaw.CHANGES, Flaw.ASKED}:
-        return Concern.CHANGES_REQUESTED
-    if Flaw.DEPENDENCY_CHANGED in requested:
-        return Concern.RETEST_DUE
-    return Concern.REPAIR_DUE if list_repair_causes(pull, state) else None
+    if requested & {RepairReason.CHANGES, RepairReason.ASKED}:
+        return CaveatKind.CHANGES_REQUESTED
+    if RepairReason.DEPENDENCY_CHANGED in requested:
+        return CaveatKind.RETEST_DUE
+    return CaveatKind.REPAIR_DUE if list_repair_causes(pull, state) else None

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from bot.commands.arguments import ArgumentParser
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.merging.caveats import Caveat
+from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
 from bot.features.merging.listing import (
     LeftOut,
@@ -19,7 +19,12 @@ from bot.features.merging.listing import (
 )
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
-from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefused, Refusal
+from bot.features.merging.texts import (
+    MergeAccepted,
+    MergeCancelled,
+    MergeRefusalReason,
+    MergeRefused,
+)
 from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass
 from bot.github.objects import to_instant
@@ -43,12 +48,12 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
-from bot.record.detail import Detail
-from bot.record.fact import HeadObserved
+from bot.record.detail import FeatureDetail
+from bot.record.fact import PullHeadObserved
 from bot.record.inbound import CommentWritten
 from bot.record.kind import kind
-from bot.record.message import MistakeKind, NotRun
-from bot.record.observed import EarlierAnswer, Hindrance
+from bot.record.message import LateCommandSkipped, MistakeKind
+from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -79,7 +84,7 @@ class UnprovenHead:
 
 
 @kind("merge-listed")
-class MergeListed(Detail):
+class MergeListed(FeatureDetail):
     """The pull requests that a person's new ``/ecos merge`` comment would merge, as read from GitHub."""
 
     pulls: tuple[PinnedPull, ...]
@@ -87,12 +92,12 @@ class MergeListed(Detail):
     unproven: tuple[UnprovenHead, ...]
     may_write: bool
     """Whether the person may write in the repository of each of these pull requests."""
-    caveats: tuple[Caveat, ...] = ()
+    caveats: tuple[MergeCaveat, ...] = ()
     is_merged: bool = False
 
 
 @kind("merge-cancellable")
-class MergeCancellable(Detail):
+class MergeCancellable(FeatureDetail):
     """What ``/ecos merge --cancel`` in a thread could cancel."""
 
     pulls: tuple[IssueId, ...]
@@ -137,7 +142,7 @@ COMMAND_SPEC = CommandSpec(
 
 async def _gather_merge_details(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Gather the details that are needed to decide the ``/ecos merge`` commands of a text. Raises Outage."""
-    details: list[Detail] = []
+    details: list[FeatureDetail] = []
     commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
     if any(command.cancel for command in commands):
         details += _list_cancellable_pulls(asked)
@@ -246,28 +251,31 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
     state = situation.known
     if command.cancel:
         return _handle_cancellation(item, situation)
-    if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
+    if speaker.late is not None and speaker.late.earlier is not EarlierCommandOutcome.NONE:
         return CommandAnswer(
-            NotRun(Hindrance.OVERRULED, COMMAND_SPEC.name)
+            LateCommandSkipped(LateCommandSkipReason.OVERRULED, COMMAND_SPEC.name)
         )  # It was answered before a restore.
     if is_standing_back(state):
-        return CommandAnswer(NotRun(Hindrance.STOOD_BACK, COMMAND_SPEC.name))
+        return CommandAnswer(
+            LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, COMMAND_SPEC.name)
+        )
     if not state.policy.merge:
-        return CommandAnswer(MergeRefused(Refusal.OFF))
+        return CommandAnswer(MergeRefused(MergeRefusalReason.OFF))
     listed = situation.observed.details.get(MergeListed)
     if listed is None or not speaker.origin.comment:
-        return CommandAnswer(MergeRefused(Refusal.NO_NEW_COMMENT))
+        return CommandAnswer(MergeRefused(MergeRefusalReason.NO_NEW_COMMENT))
     if not listed.may_write:
-        return CommandAnswer(MergeRefused(Refusal.NO_RIGHT))
+        return CommandAnswer(MergeRefused(MergeRefusalReason.NO_RIGHT))
     if not listed.pulls:
-        refusal = Refusal.MERGED if listed.is_merged else Refusal.NOTHING
+        refusal = MergeRefusalReason.MERGED if listed.is_merged else MergeRefusalReason.NOTHING
         return CommandAnswer(
             MergeRefused(refusal, left_out=listed.left_out, caveats=listed.caveats)
         )
     if listed.unproven:
         changed = tuple(head.pull for head in listed.unproven)
         return CommandAnswer(
-            MergeRefused(Refusal.CHANGED, changed), _timestamp_heads(listed.unproven, state)
+            MergeRefused(MergeRefusalReason.CHANGED, changed),
+            _timestamp_heads(listed.unproven, state),
         )
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, listed.pulls, command.despite_checks)
@@ -296,12 +304,12 @@ def _handle_cancellation(item: IssueId, situation: Situation) -> CommandAnswer:
     return CommandAnswer(reply, (*cancellations, MergeReported(item)))
 
 
-def _timestamp_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[HeadObserved, ...]:
+def _timestamp_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[PullHeadObserved, ...]:
     """Return facts that give a time to the heads that have none yet, so that the next comment can be shown to
     be newer.
     """
     return tuple(
-        HeadObserved(head.pull, head.commit, head.at)
+        PullHeadObserved(head.pull, head.commit, head.at)
         for head in heads
         if not state.headed.get(head.pull)
         and head.pull in state.items

@@ -4,7 +4,7 @@ from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId
 
@@ -111,7 +111,7 @@ def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now
 
 
 FOLDS = (
-    Fold(MergeRequested, _store_request),
-    Fold(MergeEnded, _store_stage),
-    Fold(MergeReported, _mark_request_reported),
+    FactFold(MergeRequested, _store_request),
+    FactFold(MergeEnded, _store_stage),
+    FactFold(MergeReported, _mark_request_reported),
 )

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from enum import StrEnum
 
-from bot.features.merging.caveats import Caveat, list_missing_issues, list_unfinished_pulls
+from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_unfinished_pulls
 from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
 from bot.features.merging.remote_repository import (
     MergeablePull,
@@ -27,7 +27,7 @@ from bot.vocabulary import FOREVER, Instant, IssueId, ItemState
 from bot.work.graph import find_reachable
 
 
-class Omission(StrEnum):
+class OmissionReason(StrEnum):
     """Why a pull request of a plan is left out."""
 
     OUTSIDER = "outsider"
@@ -40,7 +40,7 @@ class LeftOut:
     """A pull request of a plan that a request to merge leaves out, with the reason."""
 
     pull: IssueId
-    why: Omission
+    why: OmissionReason
     waits_for: tuple[IssueId, ...] = ()
     """The pull requests that it needs first, and the issues that it needs and that have no pull request."""
 
@@ -52,7 +52,7 @@ class MergeListing:
     pulls: dict[IssueId, MergeablePull]
     """What GitHub shows of the pull requests to merge, in order."""
     left_out: tuple[LeftOut, ...]
-    caveats: tuple[Caveat, ...] = ()
+    caveats: tuple[MergeCaveat, ...] = ()
     is_merged: bool = False
     """Whether all the work is merged already."""
 
@@ -91,12 +91,12 @@ async def fetch_merge_listing(
             continue
         ahead = [other for other in pulls if not pulls[other].is_for_side_branch]
         if pull not in old_enough:
-            left_out.append(LeftOut(pull, Omission.JOINED_LATER))
+            left_out.append(LeftOut(pull, OmissionReason.JOINED_LATER))
         elif pull != item and not await may_merge(to_actor(remote_pull.user), [pull], state, send):
-            left_out.append(LeftOut(pull, Omission.OUTSIDER))
+            left_out.append(LeftOut(pull, OmissionReason.OUTSIDER))
         elif await _must_wait(pull, ahead, audience, send):
             left_out.append(
-                LeftOut(pull, Omission.WAITS, _list_unmet_dependencies(pull, ahead, audience))
+                LeftOut(pull, OmissionReason.WAITS, _list_unmet_dependencies(pull, ahead, audience))
             )
         else:
             pulls[pull] = remote_pull

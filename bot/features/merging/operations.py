@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from bot.api.operation import Effect, Handler, HandlerParts, Operation
+from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 
 
@@ -20,6 +20,6 @@ def _make_request_handler(parts: HandlerParts) -> Handler[RequestMerge, bool]:
 
 
 LIST_OPERATION = Operation(
-    "merge.list", ListMerge, MergeList, _make_list_handler, Effect.READS, slow=True
+    "merge.list", ListMerge, MergeList, _make_list_handler, OperationEffect.READS, slow=True
 )
 REQUEST_OPERATION = Operation("merge.request", RequestMerge, bool, _make_request_handler, slow=True)

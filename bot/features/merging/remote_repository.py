@@ -10,7 +10,7 @@ from typing import TypeVar
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import IssueEvent, ListEndpoint
-from bot.github.objects import Account, Pull, Shape, to_instant
+from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -58,28 +58,28 @@ class MergeablePull(Pull):
         return branches is None or bool(branches.base)
 
 
-class _AllowedMergeMethods(Shape):
+class _AllowedMergeMethods(GitHubShape):
     allow_merge_commit: bool = True
     allow_squash_merge: bool = True
 
 
-class _BranchRule(Shape):
+class _BranchRule(GitHubShape):
     type: str = ""
 
 
-class _PushRestrictions(Shape):
-    users: tuple[Account, ...] = ()
+class _PushRestrictions(GitHubShape):
+    users: tuple[GitHubAccount, ...] = ()
 
 
-class _BranchProtection(Shape):
+class _BranchProtection(GitHubShape):
     restrictions: _PushRestrictions | None = None
 
 
-class _ProtectionSummary(Shape):
+class _ProtectionSummary(GitHubShape):
     enabled: bool = True
 
 
-class _Branch(Shape):
+class _Branch(GitHubShape):
     protected: bool
     protection: _ProtectionSummary | None = None
 

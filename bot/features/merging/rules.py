@@ -17,7 +17,7 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.keys import make_item_key
@@ -40,10 +40,10 @@ def list_cancellations(
 def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
     match inbound:
         case MergeCalled(item, request) if request is not None:
-            return Decision((MergeRequested(item, request), OperatorAnswered(())))
+            return Decision((MergeRequested(item, request), TerminalCommandAnswered(())))
         case MergeCalled(item, _, pulls):
             return Decision(
-                (*list_cancellations(item, pulls, situation.known), OperatorAnswered(()))
+                (*list_cancellations(item, pulls, situation.known), TerminalCommandAnswered(()))
             )
         case MergeStepDue():
             return _decide_step(inbound, situation.known)

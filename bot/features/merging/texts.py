@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.features.merging import facts
-from bot.features.merging.caveats import Caveat
+from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.listing import LeftOut
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -20,7 +20,7 @@ TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
 
 
-class Refusal(StrEnum):
+class MergeRefusalReason(StrEnum):
     """The reason why ``/ecos merge`` was refused."""
 
     OFF = "off"
@@ -37,11 +37,11 @@ class MergeRefused(Message):
 
     failed: ClassVar[bool] = True
 
-    why: Refusal
+    why: MergeRefusalReason
     changed: tuple[IssueId, ...] = ()
     """The pull requests that may have changed after the comment."""
     left_out: tuple[LeftOut, ...] = ()
-    caveats: tuple[Caveat, ...] = ()
+    caveats: tuple[MergeCaveat, ...] = ()
 
 
 @kind("merge-accepted")
@@ -50,7 +50,7 @@ class MergeAccepted(Message):
 
     pulls: tuple[PinnedPull, ...]
     left_out: tuple[LeftOut, ...] = ()
-    caveats: tuple[Caveat, ...] = ()
+    caveats: tuple[MergeCaveat, ...] = ()
 
 
 @kind("merge-cancelled")
@@ -92,7 +92,7 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
     return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
 
 
-def _render_caveats(caveats: Iterable[Caveat], audience: Audience) -> str:
+def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
         f"{audience.render_item_link(caveat.item)} {say.concern(why=caveat.why.value)}"

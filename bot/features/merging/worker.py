@@ -4,7 +4,7 @@ from bot.errors import Outage
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue
 from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
 from bot.features.merging.write import is_merge_under_way
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
@@ -40,7 +40,7 @@ class MergeWatcher(FeatureWorker):
             )
 
 
-async def _advance_request(item: IssueId, context: Context) -> None:
+async def _advance_request(item: IssueId, context: WorkerContext) -> None:
     """Log the next step of the request for ``item``, if there is one. Raises Outage."""
     state = context.state
     request = MERGE_REQUESTS.of(state).get(item)
@@ -58,7 +58,7 @@ async def _advance_request(item: IssueId, context: Context) -> None:
 
 
 async def _find_next_step(
-    item: IssueId, request: MergeRequest, context: Context
+    item: IssueId, request: MergeRequest, context: WorkerContext
 ) -> MergeStepDue | None:
     """Judge the waiting pull requests in order, and return the step for the first one that need not wait.
     Raises Outage.
@@ -91,7 +91,7 @@ async def _find_next_step(
     return None
 
 
-def _has_caught_up(item: IssueId, request: MergeRequest, context: Context) -> bool:
+def _has_caught_up(item: IssueId, request: MergeRequest, context: WorkerContext) -> bool:
     """Return whether ecos has read what was written while it was not running, such as a cancellation or a
     dependency.
     """

@@ -17,20 +17,25 @@ from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import build_repository_path
 from bot.github.writes.classify import (
     MIN_RETRY_DELAY,
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     classify_outcome,
     compute_retry_delay,
     postpone_or_give_up,
     send_and_classify,
 )
-from bot.github.writes.task import Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
-from bot.record.detail import Detail, Details
+from bot.record.detail import Details, FeatureDetail
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.joint_runs import list_pull_members
@@ -39,7 +44,7 @@ from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.vocabulary import Duration, Index, Instant, IssueId
-from bot.work.closing import Closer, determine_issue_closers
+from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 
 MAX_VERDICT_AGE = Duration(60_000)
 """How long after its step was judged a write may still be sent. After a sleep or a restore, the watcher
@@ -64,7 +69,7 @@ class MergePull(Action):
 
 
 @kind("merge-outcome")
-class MergeOutcome(Detail):
+class MergeOutcome(FeatureDetail):
     """Records the stage in which a write left its pull request, such as merged or in conflict."""
 
     stage: MergeStage
@@ -78,7 +83,7 @@ def is_merge_under_way(requested_item: IssueId, state: State) -> bool:
     )
 
 
-def _attach_candidate(task: Task, action: MergePull, audience: Audience) -> Task:
+def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) -> WriteTask:
     """Return ``task`` with the pull request to judge, or unchanged if a newer request has replaced this one."""
     state = audience.state
     pinned = find_pinned_pull(action.asked, action.at, action.item, state)
@@ -92,13 +97,13 @@ def _attach_candidate(task: Task, action: MergePull, audience: Audience) -> Task
     )
 
 
-async def _perform_merge_step(task: Task) -> WriteResult:
+async def _perform_merge_step(task: WriteTask) -> WriteResult:
     """Judge the pull request again, and if the step is still right, merge it or mark it as ready."""
     action = task.action
     candidate = task.plan
     assert isinstance(action, MergePull), "no other action is written here"
     if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
-        return Performed(status=0, already=True)
+        return WritePerformed(status=0, already=True)
     response_times = [candidate.now]
 
     async def send_and_record_time(call: Call) -> Outcome:
@@ -122,11 +127,11 @@ async def _perform_merge_step(task: Task) -> WriteResult:
         return _finish_with_stage(verdict)
     if action.is_draft and verdict is not MergeStep.MARK_READY:
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
-        return Performed(status=200, already=True)
+        return WritePerformed(status=200, already=True)
     if call is None or not (action.is_draft or verdict is MergeStep.MERGE):
-        return Performed(status=0, already=True)
+        return WritePerformed(status=0, already=True)
     if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
-        return Performed(status=0, already=True)
+        return WritePerformed(status=0, already=True)
     return await (_send_mark_ready(task, call) if action.is_draft else _send_merge(task, call))
 
 
@@ -161,30 +166,30 @@ def _build_squash_message(pull: IssueId, audience: Audience) -> str:
     members = list_pull_members(pull, audience.state)
     issues = sorted(
         issue
-        for issue, closer in determine_issue_closers(pull, audience.work).items()
-        if closer is Closer.GITHUB or (closer.closes_issue and issue in members)
+        for issue, closer in determine_how_pull_closes_issues(pull, audience.work).items()
+        if closer is IssueClosingOutcome.GITHUB or (closer.closes_issue and issue in members)
     )
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 
 
-async def _send_mark_ready(task: Task, call: Call) -> WriteResult:
+async def _send_mark_ready(task: WriteTask, call: Call) -> WriteResult:
     response = await send_and_classify(task, call)
     if isinstance(response, RetryLater):
         return postpone_or_give_up(task, response)
-    if isinstance(response, Denied) or (response.body or {}).get("errors"):
+    if isinstance(response, PermanentRefusal) or (response.body or {}).get("errors"):
         return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
-    return Performed(response.status, request_id=response.request_id)
+    return WritePerformed(response.status, request_id=response.request_id)
 
 
-async def _send_merge(task: Task, call: Call) -> WriteResult:
+async def _send_merge(task: WriteTask, call: Call) -> WriteResult:
     """Send the call that merges a pull request, and turn GitHub's answer into a final stage or a retry."""
     raw_response = await task.send(call)
     if isinstance(raw_response.outcome, GitHubAnswer) and raw_response.outcome.status == 409:
         return _finish_with_stage(MergeStage.NEW_COMMIT, 409)
     response = classify_outcome(call, raw_response, task.tries.failure_count)
-    if isinstance(response, Success):
+    if isinstance(response, CallSuccess):
         details = Details(MergeOutcome(MergeStage.MERGED))
-        return Performed(response.status, request_id=response.request_id, details=details)
+        return WritePerformed(response.status, request_id=response.request_id, details=details)
     if isinstance(response, RetryLater):
         # A merge without an answer may still take effect, so the next look waits for that.
         settled_at = response.at + (task.timeouts.quiet_period if response.uncertain else 0)
@@ -193,11 +198,11 @@ async def _send_merge(task: Task, call: Call) -> WriteResult:
     if response.status in (403, 404):
         return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
     if "base branch was modified" in response.reason.lower():
-        return Performed(response.status, already=True)  # It is judged anew, and sent again.
+        return WritePerformed(response.status, already=True)  # It is judged anew, and sent again.
     merge_status = await send_and_classify(task, Call(task.installation, "GET", call.path))
     if isinstance(merge_status, RetryLater):
         return postpone_or_give_up(task, merge_status)
-    if isinstance(merge_status, Success):
+    if isinstance(merge_status, CallSuccess):
         return _finish_with_stage(MergeStage.MERGED)
     has_conflict = "conflict" in response.reason.lower()
     return _finish_with_stage(
@@ -205,8 +210,8 @@ async def _send_merge(task: Task, call: Call) -> WriteResult:
     )
 
 
-def _finish_with_stage(stage: MergeStage, status: int = 0) -> Performed:
-    return Performed(status, already=True, details=Details(MergeOutcome(stage)))
+def _finish_with_stage(stage: MergeStage, status: int = 0) -> WritePerformed:
+    return WritePerformed(status, already=True, details=Details(MergeOutcome(stage)))
 
 
 def _record_outcome(
@@ -240,7 +245,7 @@ RECEIPT = ReceiptHandler(MergePull, _record_outcome, _record_refusal)
 WRITE = WriteKind(
     action=MergePull,
     target=make_item_target("merge"),
-    urgency=Urgency.ONCE,
+    urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.NONE,
     perform=_perform_merge_step,
     worded=_attach_candidate,

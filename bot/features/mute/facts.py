@@ -1,9 +1,9 @@
 """The facts about muted threads, and their table in the state."""
 
-from bot.record.fact import SilenceChanged
+from bot.record.fact import ThreadMuteChanged
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId
@@ -13,7 +13,7 @@ MUTED_UNTIL = FeatureTable("muted", IssueId, Instant)
 
 
 @kind("thread-muted")
-class ThreadMuted(SilenceChanged):
+class ThreadMuted(ThreadMuteChanged):
     """The fact that somebody muted the thread of ``item``: ecos writes nothing there before ``until``."""
 
     provenance: Provenance
@@ -21,7 +21,7 @@ class ThreadMuted(SilenceChanged):
 
 
 @kind("thread-unmuted")
-class ThreadUnmuted(SilenceChanged):
+class ThreadUnmuted(ThreadMuteChanged):
     """The fact that somebody ended the mute of the thread of ``item``."""
 
     provenance: Provenance
@@ -35,4 +35,4 @@ def _remove_mute(branch: State, fact: ThreadUnmuted, index: Index, now: Instant)
     MUTED_UNTIL.drop(branch, fact.item, index)
 
 
-FOLDS = (Fold(ThreadMuted, _store_mute), Fold(ThreadUnmuted, _remove_mute))
+FOLDS = (FactFold(ThreadMuted, _store_mute), FactFold(ThreadUnmuted, _remove_mute))

@@ -8,25 +8,30 @@ from typing import Any
 from bot.features.native.relation import RelationStatus, build_target_path, fetch_issue
 from bot.github.objects import ObjectWithId, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, RetryLater, Success, fetch_pages_and_classify
+from bot.github.writes.classify import (
+    CallSuccess,
+    PermanentRefusal,
+    RetryLater,
+    fetch_pages_and_classify,
+)
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
-async def fetch_dependency_state(task: Task) -> RelationStatus | Denied | RetryLater:
+async def fetch_dependency_state(task: WriteTask) -> RelationStatus | PermanentRefusal | RetryLater:
     """Ask GitHub whether the link's source is blocked by its target, and return that with the calls that change it."""
     blocker = await fetch_issue(task, build_target_path(task))
-    if not isinstance(blocker, Success):
+    if not isinstance(blocker, CallSuccess):
         return blocker
     path = f"{build_thread_path(task)}/dependencies/blocked_by"
     blocker_ids = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", path, _PAGE_SIZE_QUERY), _parse_issue_ids
     )
-    if not isinstance(blocker_ids, Success):
+    if not isinstance(blocker_ids, CallSuccess):
         return blocker_ids
     blocker_id = blocker.body.id
     return RelationStatus(

@@ -7,20 +7,20 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from bot.features.native import mirror_rules
-from bot.features.native.facts import Mirror
+from bot.features.native.facts import MirrorLink
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import ReaderVisibility, get_link_repos
 from bot.record.action import Action
 from bot.record.inbound import (
+    BackgroundWorkFailed,
     Inbound,
     InstallationChanged,
     ItemDeleted,
+    ItemRefreshSweepDue,
     RelationChanged,
     RepositoryChanged,
-    SweepDue,
-    WorkFailed,
 )
 from bot.record.link import Link, MirrorEnd
 from bot.record.snapshots import ItemSnapshot
@@ -33,8 +33,8 @@ from bot.vocabulary import IssueId, ItemState
 def list_mirror_actions(
     inbound: Inbound, before: Situation, changes: DecisionChanges
 ) -> Iterator[Action]:
-    """Return a ``Mirror`` action for each link whose relation on GitHub must be made or removed after a decision."""
-    return map(Mirror, _list_links_to_mirror(inbound, changes.readers))
+    """Return a ``MirrorLink`` for each link whose relation on GitHub must be made or removed after a decision."""
+    return map(MirrorLink, _list_links_to_mirror(inbound, changes.readers))
 
 
 def _list_links_to_mirror(inbound: Inbound, readers: ReaderVisibility) -> Iterator[Link]:
@@ -167,7 +167,7 @@ def _may_enable_failed_mirrors(inbound: Inbound, has_setup_changed: bool) -> boo
             return not present
         case RepositoryChanged() | InstallationChanged():
             return has_setup_changed
-        case SweepDue() | WorkFailed():
+        case ItemRefreshSweepDue() | BackgroundWorkFailed():
             return True
         case _:
             return False
@@ -184,7 +184,7 @@ def _may_retry_link(link: Link, inbound: Inbound, readers: ReaderVisibility) -> 
                 readers.can_see_all(get_link_repos(removed_link), end)
                 for end in get_link_repos(link)
             )
-        case SweepDue() | WorkFailed():
+        case ItemRefreshSweepDue() | BackgroundWorkFailed():
             return True
         case _:
             return all(readers.can_see_event(end) for end in get_link_repos(link))

@@ -1,12 +1,12 @@
 """The facts about GitHub's own relations, and the action that makes or removes one."""
 
-from bot.record.action import DesiredAction
-from bot.record.detail import WriteDetail
+from bot.record.action import DesiredStateAction
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, MirrorEnd, Provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.native_relations import Native
@@ -42,7 +42,7 @@ class MirrorDeclined(Fact):
 
 
 @kind("mirror")
-class Mirror(DesiredAction):
+class MirrorLink(DesiredStateAction):
     """Make GitHub's own relation for ``link``, or remove it, as the state requires when this runs."""
 
     link: Link
@@ -52,17 +52,17 @@ class Mirror(DesiredAction):
         return self.link.source
 
     @property
-    def threads(self) -> tuple[IssueId, ...]:
+    def affected_threads(self) -> tuple[IssueId, ...]:
         return self.link.source, self.link.target
 
     @property
-    def desired_key(self) -> str:
+    def updated_property_key(self) -> str:
         end = self.link.target
         return f"{self.link.relation.value} {end.repo}/{end.number}"
 
 
 @kind("mirror-ended")
-class MirrorEnded(WriteDetail):
+class MirrorEnded(WriteOutcomeDetail):
     """Records how an attempt to make or remove a relation on GitHub ended."""
 
     end: MirrorEnd
@@ -79,9 +79,9 @@ def _fold_relation_removed(branch: State, fact: NativeRemoved, index: Index, now
 
 
 FOLDS = (
-    Fold(NativeObserved, _fold_relation_added),
-    Fold(NativeRemoved, _fold_relation_removed),
-    Fold(
+    FactFold(NativeObserved, _fold_relation_added),
+    FactFold(NativeRemoved, _fold_relation_removed),
+    FactFold(
         MirrorDeclined,
         lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
     ),
@@ -92,12 +92,12 @@ def _record_mirror_result(
     branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
 ) -> None:
     ended = done.details.get(MirrorEnded)
-    if isinstance(pending.action, Mirror) and ended is not None:
+    if isinstance(pending.action, MirrorLink) and ended is not None:
         graph.record_mirror_outcome(branch, pending.action.link, ended.end, index, ended.refusal)
 
 
-def _record_mirror_refusal(branch: State, action: Mirror, reason: str, index: Index) -> None:
-    """Record that GitHub refused a ``Mirror`` action, unless the action was to remove a relation that ecos made.
+def _record_mirror_refusal(branch: State, action: MirrorLink, reason: str, index: Index) -> None:
+    """Record that GitHub refused a ``MirrorLink`` action, unless the action was to remove a relation that ecos made.
 
     A relation that GitHub refuses to make does not exist there, but one that it refuses to remove still does.
     """
@@ -106,4 +106,4 @@ def _record_mirror_refusal(branch: State, action: Mirror, reason: str, index: In
         graph.record_mirror_outcome(branch, action.link, MirrorEnd.REFUSED, index, reason)
 
 
-RECEIPTS = (ReceiptHandler(Mirror, _record_mirror_result, _record_mirror_refusal),)
+RECEIPTS = (ReceiptHandler(MirrorLink, _record_mirror_result, _record_mirror_refusal),)

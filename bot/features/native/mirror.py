@@ -6,18 +6,23 @@ older GitHub Enterprise Server answers 404; then only the mirroring is given up.
 """
 
 from bot.features.native import dependency, mirror_rules, sub_issue
-from bot.features.native.facts import Mirror, MirrorEnded
+from bot.features.native.facts import MirrorEnded, MirrorLink
 from bot.features.native.relation import RelationStatus, get_mirrored_link
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     postpone_or_give_up,
     send_and_classify,
 )
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
-from bot.github.writes.task import Performed, Postponed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WritePostponed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation
@@ -29,7 +34,7 @@ _RELATION_FETCHERS = {
 """For each kind of relation, the function that reads its current status from GitHub."""
 
 
-async def write_native_relation(task: Task) -> WriteResult:
+async def write_native_relation(task: WriteTask) -> WriteResult:
     """Create or remove the task's relation on GitHub, and report the result, including whether ecos made the
     relation.
     """
@@ -43,20 +48,22 @@ async def write_native_relation(task: Task) -> WriteResult:
         return postponement
     result = _find_result_without_write(task, status)
     if result is not None:
-        return Performed(200, as_of=task.as_of, already=True, details=Details(MirrorEnded(result)))
+        return WritePerformed(
+            200, as_of=task.as_of, already=True, details=Details(MirrorEnded(result))
+        )
     response = await send_and_classify(task, status.add if task.present else status.remove)
     match response:
-        case Success():
+        case CallSuccess():
             result = MirrorEnd.MADE if task.present else MirrorEnd.GONE
             already = False
-        case Denied(status=422) if task.present:
+        case PermanentRefusal(status=422) if task.present:
             return await _handle_refused_creation(task, response)
-        case Denied(status=404 | 410) if not task.present:
+        case PermanentRefusal(status=404 | 410) if not task.present:
             result = MirrorEnd.GONE
             already = True
         case _:
             return classify_failure_with_quiet_period(task, response)
-    return Performed(
+    return WritePerformed(
         response.status,
         as_of=task.as_of,
         already=already,
@@ -65,12 +72,14 @@ async def write_native_relation(task: Task) -> WriteResult:
     )
 
 
-async def _fetch_relation_status(task: Task) -> RelationStatus | Denied | RetryLater:
+async def _fetch_relation_status(task: WriteTask) -> RelationStatus | PermanentRefusal | RetryLater:
     """Read from GitHub whether the relation for the task's link exists."""
     return await _RELATION_FETCHERS[get_mirrored_link(task).relation](task)
 
 
-def _postpone_if_list_may_be_stale(task: Task, status: RelationStatus) -> Postponed | None:
+def _postpone_if_list_may_be_stale(
+    task: WriteTask, status: RelationStatus
+) -> WritePostponed | None:
     """Postpone the task if a list from GitHub suggests that there is nothing to do, but it is too early to trust it.
 
     The list may be stale and lack the effect of the previous action, so it is read again later.
@@ -80,10 +89,12 @@ def _postpone_if_list_may_be_stale(task: Task, status: RelationStatus) -> Postpo
     trusted_at = Instant((task.tries.since or status.at) + task.timeouts.settle)
     if status.at >= trusted_at:
         return None
-    return Postponed("GitHub's list may be out of date", trusted_at, uncertain=False, usual=True)
+    return WritePostponed(
+        "GitHub's list may be out of date", trusted_at, uncertain=False, usual=True
+    )
 
 
-def _find_result_without_write(task: Task, status: RelationStatus) -> MirrorEnd | None:
+def _find_result_without_write(task: WriteTask, status: RelationStatus) -> MirrorEnd | None:
     """Return the result of the task if no write is needed or possible, or ``None`` if ecos has to write.
 
     After an attempt with an uncertain outcome, an existing relation counts as made by ecos.
@@ -97,7 +108,7 @@ def _find_result_without_write(task: Task, status: RelationStatus) -> MirrorEnd 
     return MirrorEnd.FULL if status.full else None
 
 
-async def _handle_refused_creation(task: Task, denied: Denied) -> WriteResult:
+async def _handle_refused_creation(task: WriteTask, denied: PermanentRefusal) -> WriteResult:
     """Read the relation again to find out why GitHub refused to create it, and return the task's result.
 
     GitHub refuses both a relation that exists already and one that it does not allow. Only the latter is a
@@ -108,7 +119,7 @@ async def _handle_refused_creation(task: Task, denied: Denied) -> WriteResult:
         return postpone_or_give_up(task, status)
     result = _find_result_without_write(task, status) or MirrorEnd.REFUSED
     refusal = denied.reason if result is MirrorEnd.REFUSED else None
-    return Performed(
+    return WritePerformed(
         denied.status,
         as_of=task.as_of,
         already=True,
@@ -119,7 +130,7 @@ async def _handle_refused_creation(task: Task, denied: Denied) -> WriteResult:
     )
 
 
-def _build_write_target(action: Mirror) -> str:
+def _build_write_target(action: MirrorLink) -> str:
     """Return the write target of a mirror action, which is different for each link.
 
     If one relation prevents another, its removal leads to a new attempt at the other.
@@ -131,9 +142,9 @@ def _build_write_target(action: Mirror) -> str:
 
 WRITES = (
     WriteKind(
-        action=Mirror,
+        action=MirrorLink,
         target=_build_write_target,
-        urgency=Urgency.KEPT,
+        urgency=WritePriority.KEPT,
         late_duplicate=LateWriteHarm.NONE,
         perform=write_native_relation,
         describe=lambda action, log: (

@@ -8,9 +8,9 @@ notifies people, so none is made between closed issues. ecos removes only what i
 from collections.abc import Callable
 from dataclasses import replace
 
-from bot.features.native.facts import Mirror, MirrorEnded
+from bot.features.native.facts import MirrorEnded, MirrorLink
 from bot.features.native.relation import get_mirrored_link
-from bot.github.writes.task import Performed, Task
+from bot.github.writes.task import WritePerformed, WriteTask
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Details
@@ -126,7 +126,7 @@ def _depends_on_own_ancestor(link: Link, state: State) -> bool:
     )
 
 
-def prepare_mirror_task(task: Task, action: Mirror, audience: Audience) -> Task:
+def prepare_mirror_task(task: WriteTask, action: MirrorLink, audience: Audience) -> WriteTask:
     """Return ``task`` completed with whether the relation should exist, and with the name of the target's
     repository.
     """
@@ -135,13 +135,13 @@ def prepare_mirror_task(task: Task, action: Mirror, audience: Audience) -> Task:
     return replace(task, other=name, present=should_mirror(action.link, audience.state))
 
 
-def build_receipt_without_call(task: Task, state: State) -> Performed | None:
+def build_receipt_without_call(task: WriteTask, state: State) -> WritePerformed | None:
     """Return the receipt of a mirror task that needs no call to GitHub, or ``None`` if it needs one.
 
     No call is needed if the relation is as it should be, or if it cannot be made.
     """
     link = get_mirrored_link(task)
-    receipt = Performed(status=0, as_of=task.as_of, already=True)
+    receipt = WritePerformed(status=0, as_of=task.as_of, already=True)
     record = state.links.get(link)
     is_uncertain = task.tries.uncertain
     if record is not None and record.native.by is not None:
@@ -179,7 +179,7 @@ def _is_relation_limit_reached(link: Link, state: State) -> bool:
     )
 
 
-def collect_refusal_inputs(action: Mirror, state: State) -> tuple[object, ...]:
+def collect_refusal_inputs(action: MirrorLink, state: State) -> tuple[object, ...]:
     """Return the parts of the state, besides both ends of the link, on which a refusal by GitHub may depend."""
     link = action.link
     return (

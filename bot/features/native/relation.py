@@ -7,13 +7,13 @@ needed.
 from typing import Any
 
 from bot.errors import BrokenInvariant
-from bot.features.native.facts import Mirror
+from bot.features.native.facts import MirrorLink
 from bot.frozen import dataclass
 from bot.github.objects import ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.reader import RelationCounts, build_repository_path
-from bot.github.writes.classify import Denied, RetryLater, Success, send_and_classify
-from bot.github.writes.task import Task
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, send_and_classify
+from bot.github.writes.task import WriteTask
 from bot.record.link import Link
 from bot.vocabulary import Instant
 
@@ -36,7 +36,7 @@ class RelationStatus:
     """Whether ``stands`` comes from a list, which may be stale."""
 
 
-class Issue(ObjectWithId):
+class IssueWithRelationCounts(ObjectWithId):
     """An issue's database id and GitHub's counts of its relations. The counts are 0 on an older GitHub without them."""
 
     sub_issues_summary: RelationCounts | None = None
@@ -52,25 +52,25 @@ class Issue(ObjectWithId):
         return (self.issue_dependencies_summary or RelationCounts()).total_blocking or 0
 
 
-def get_mirrored_link(task: Task) -> Link:
+def get_mirrored_link(task: WriteTask) -> Link:
     """Return the link that the task mirrors. Raises BrokenInvariant if the task is of another kind."""
-    if not isinstance(task.action, Mirror):
+    if not isinstance(task.action, MirrorLink):
         raise BrokenInvariant(f"{task.id} is no mirror")
     return task.action.link
 
 
-def build_target_path(task: Task) -> str:
+def build_target_path(task: WriteTask) -> str:
     """Return the API path of the issue that is the target of the task's link."""
     if task.other is None:
         raise BrokenInvariant(f"{task.id} does not know where its target is")
     return f"{build_repository_path(task.other)}/issues/{get_mirrored_link(task).target.number}"
 
 
-async def fetch_issue(task: Task, path: str) -> Success | Denied | RetryLater:
+async def fetch_issue(task: WriteTask, path: str) -> CallSuccess | PermanentRefusal | RetryLater:
     """Request the issue at the API path ``path``, to learn its database id and its counts of relations."""
     return await send_and_classify(task, Call(task.installation, "GET", path), parse_issue)
 
 
-def parse_issue(body: Any) -> Issue:
+def parse_issue(body: Any) -> IssueWithRelationCounts:
     """Parse the body of a response as an issue. Raises Outage if it is not one."""
-    return parse_shape(body, Issue, "an issue")
+    return parse_shape(body, IssueWithRelationCounts, "an issue")

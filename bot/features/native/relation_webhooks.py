@@ -15,7 +15,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Inbound, RelationChanged
 from bot.record.link import Provenance
-from bot.record.observed import RelationSeen
+from bot.record.observed import RelationPresenceSeen
 from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.vocabulary import Permission
 
@@ -40,10 +40,10 @@ def _should_record_change(change: RelationChanged, situation: Situation) -> bool
         return native.heard_at < get_change_time(change)
     # The times are equal. Either the webhook of the other end has reported this change already, or the opposite
     # change happened within the same second. In that case ecos has asked GitHub which of the two holds.
-    confirmation = situation.observed.details.get(RelationSeen)
+    confirmation = situation.observed.details.get(RelationPresenceSeen)
     return contradicts_earlier_webhook(change, situation.known) and confirmation in (
         None,
-        RelationSeen(change.present),
+        RelationPresenceSeen(change.present),
     )
 
 

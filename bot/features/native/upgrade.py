@@ -8,11 +8,11 @@ from bot.features.native.mirror_rules import should_mirror
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
-from bot.record.inbound import Inbound, TextDue
+from bot.record.inbound import Inbound, TextRereadDue
 from bot.record.kind import Fact, kind
 from bot.record.link import Link
 from bot.state import graph
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.vocabulary import Relation
 
@@ -26,7 +26,7 @@ class MirrorPostponed(Fact):
 
 def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
     """Postpone the mirroring of dependencies near a plan whose entries are read again, if they are not mirrored yet."""
-    if not isinstance(inbound, TextDue) or not inbound.for_entries:
+    if not isinstance(inbound, TextRereadDue) or not inbound.for_entries:
         return EMPTY_DECISION
     state = situation.known
     linked_items = {
@@ -45,7 +45,7 @@ def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-FOLD = Fold(
+FOLD = FactFold(
     MirrorPostponed,
     lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
 )

@@ -15,12 +15,12 @@ from bot.state.feature_tables.claims import CLAIMS, ClaimStage, find_taken_reaso
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
-from bot.state.table import Transient
+from bot.state.table import TransientTable
 from bot.vocabulary import IssueId
 from bot.work.changes import WORK_MODEL_TABLES, compute_graph_fingerprint, find_affected_items
 from bot.work.endings import is_done
 from bot.work.ranking import is_in_backlog
-from bot.work.status import Work, build_work_for_readers
+from bot.work.status import WorkModel, build_work_for_readers
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ NO_WORK_STATUS = Status()
 FINISHED_STATUS = Status(finished=True)
 
 
-class _WriteTrackingTable(Transient[Any, Any]):
+class _WriteTrackingTable(TransientTable[Any, Any]):
     """A mutable table that adds each key which is set or deleted to the set ``written``."""
 
     __slots__ = ("_written",)
@@ -93,7 +93,7 @@ class StatusTracker:
             return
         earlier_work = self._work
         self._work = build_work_for_readers(state, None)
-        self._work.reuse_cache(earlier_work, self._changed_items)
+        self._work.take_over_neighbour_cache(earlier_work, self._changed_items)
         affected_items = find_affected_items(
             dict.fromkeys(self._changed_items, True), self._shapes.get, self._work
         )
@@ -129,7 +129,7 @@ class StatusTracker:
             self._changed_items.update(state.items)
 
 
-def _compute_status(item: IssueId, work: Work) -> Status:
+def _compute_status(item: IssueId, work: WorkModel) -> Status:
     state = work.state
     if not is_in_backlog(item, work):
         return FINISHED_STATUS if is_done(item, state) else NO_WORK_STATUS

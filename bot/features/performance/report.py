@@ -25,7 +25,7 @@ MetricValues = dict[str, float | None]
 
 
 @dataclass(frozen=True, slots=True)
-class Metric:
+class PerformanceMetric:
     """A performance metric: its name, its definition for users, its unit, and the function that computes it."""
 
     name: str
@@ -36,7 +36,7 @@ class Metric:
 
 def _define_count_metric(
     name: str, definition: str, among: str | None = None, how: Callable[[Sequence[int]], int] = sum
-) -> Metric:
+) -> PerformanceMetric:
     """Return a metric that counts the samples called ``name``, using the function ``how``.
 
     If ``among`` is given, the metric has no value when there are no samples of either ``name`` or ``among``.
@@ -49,7 +49,7 @@ def _define_count_metric(
             else None
         )
 
-    return Metric(name, definition, "count", compute_value)
+    return PerformanceMetric(name, definition, "count", compute_value)
 
 
 def _count_distinct(values: Sequence[int]) -> int:
@@ -58,9 +58,9 @@ def _count_distinct(values: Sequence[int]) -> int:
 
 def _define_duration_metric(
     name: str, definition: str, sample_name: str, aggregate: Callable[[Sequence[int]], float]
-) -> Metric:
+) -> PerformanceMetric:
     """Return a metric in milliseconds that applies ``aggregate`` to the samples called ``sample_name``."""
-    return Metric(
+    return PerformanceMetric(
         name,
         definition,
         "ms",
@@ -113,7 +113,7 @@ WORK_METRICS = (
     _define_duration_metric(
         "worked", "time for which issues were held, until done or in review", "worked", sum
     ),
-    Metric(
+    PerformanceMetric(
         "unblocked",
         f"share of the time worked without an open blocker or part; the aim is over {TARGET_SHARE:.0%}",
         "share",
@@ -127,7 +127,7 @@ RUNNER_METRICS = (
         "attempts", "attempts of `ecos run` that ended, repairs included", "attempts"
     ),
     _define_count_metric("issues", "issues with such an attempt", "attempts", _count_distinct),
-    Metric(
+    PerformanceMetric(
         "merged",
         "share of these issues whose pull request was merged",
         "share",
@@ -135,7 +135,7 @@ RUNNER_METRICS = (
             _count_distinct(measurements["merged"]), _count_distinct(measurements["issues"])
         ),
     ),
-    Metric(
+    PerformanceMetric(
         "utilization",
         f"time with a live agent, of the slot time during which work was ready; the aim is over {TARGET_SHARE:.0%}",
         "share",
@@ -143,10 +143,10 @@ RUNNER_METRICS = (
             sum(measurements["live"]), sum(measurements["slot-time"])
         ),
     ),
-    Metric(
+    PerformanceMetric(
         "cost", "what agents reported, or were charged in its place", "dollars", _compute_dollars
     ),
-    Metric(
+    PerformanceMetric(
         "attempts-per-merge",
         "all attempts, for each merged issue",
         "ratio",
@@ -154,7 +154,7 @@ RUNNER_METRICS = (
             sum(measurements["attempts"]), _count_distinct(measurements["merged"])
         ),
     ),
-    Metric(
+    PerformanceMetric(
         "cost-per-merge",
         "all cost, failed attempts included, for each merged issue",
         "dollars",
@@ -189,7 +189,7 @@ METRICS_BY_NAME = {
 """The metrics that each name in the option ``--metrics`` selects. A name stands for a group or for one metric."""
 
 
-def parse_metric_names(text: str) -> list[Metric]:
+def parse_metric_names(text: str) -> list[PerformanceMetric]:
     """Return the metrics that the comma-separated names in ``text`` select. Raise ``UserMistake`` for an
     unknown name.
     """
@@ -218,7 +218,7 @@ class Report:
 
 
 def build_performance_report(
-    samples: SampleCollector, metrics: Sequence[Metric], issue: IssueId | None = None
+    samples: SampleCollector, metrics: Sequence[PerformanceMetric], issue: IssueId | None = None
 ) -> Report:
     """Compute ``metrics`` from ``samples``, for all work or only for the team of the master issue ``issue``.
 
@@ -259,7 +259,9 @@ def build_performance_report(
     )
 
 
-def _compute_metric_values(samples: Iterable[Sample], metrics: Sequence[Metric]) -> MetricValues:
+def _compute_metric_values(
+    samples: Iterable[Sample], metrics: Sequence[PerformanceMetric]
+) -> MetricValues:
     measurements = defaultdict[str, list[int]](list)
     for _, measurement, value in samples:
         measurements[measurement].append(value)

@@ -23,17 +23,17 @@ from bot.features.runs.facts import AttemptBegun
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import codec
 from bot.record.action import Reply
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.record.entry import CommittedEntry
-from bot.record.fact import Fact, OperatorAnswered
-from bot.record.inbound import CommentWritten, Inbound, ItemWritten, OperatorSpoke
+from bot.record.fact import Fact, TerminalCommandAnswered
+from bot.record.inbound import CommentWritten, Inbound, ItemWritten, TerminalCommandSubmitted
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.fold.evolve import is_decision_current
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
-from bot.work.changes import find_touched_items
+from bot.work.changes import find_items_touched_by_log_entry
 from bot.work.endings import is_dropped
 
 AUTOMATIC_DRAFT_WORKER = "(unasked)"
@@ -103,7 +103,9 @@ class SampleCollector:
         for item, before, after in self._status_tracker.fold_entry(committed, payload):
             self._record_status_change(item, before, after)
             changed.append(item)
-        self._slot_tracker.update_after_entry(chain(changed, find_touched_items(state, payload)))
+        self._slot_tracker.update_after_entry(
+            chain(changed, find_items_touched_by_log_entry(state, payload))
+        )
 
     def _record_status_change(self, item: IssueId, before: Status, after: Status) -> None:
         self._record_time_worked(item, before)
@@ -145,7 +147,7 @@ class SampleCollector:
         for fact in decided.facts:
             self._record_fact(fact)
         for effect in (*decided.facts, *decided.actions):
-            if not isinstance(effect, OperatorAnswered | Reply):
+            if not isinstance(effect, TerminalCommandAnswered | Reply):
                 continue
             for message in effect.messages:
                 if isinstance(message, WorkRefused):
@@ -179,11 +181,11 @@ class SampleCollector:
             case drafts.CrewAnswered(draft_id, step, spent=spent) if step != BRIEF_STEP:
                 self._record_crew_run(draft_id)
                 self._add_draft_sample(draft_id, "tokens", spent.tokens)
-            case drafts.Drafted(draft_id, DraftEngine.CREW):
+            case drafts.DraftTextRecorded(draft_id, DraftAuthorKind.CREW):
                 self._record_crew_run(draft_id)
             case drafts.DraftApproved(draft_id) if draft_id not in self._update_drafts:
                 self._add_draft_sample(draft_id, "approved")
-            case drafts.DraftEnded(draft_id, drafts.Ending.REJECTED):
+            case drafts.DraftEnded(draft_id, drafts.DraftEndReason.REJECTED):
                 self._add_draft_sample(draft_id, "rejected")
             case _:
                 pass
@@ -207,7 +209,9 @@ class SampleCollector:
             case CommentWritten(source) | ItemWritten(source):
                 return self._resolve_worker_name(source.sender.login)
             case _:
-                return str(TERMINAL_HOLDER) if isinstance(inbound, OperatorSpoke) else None
+                return (
+                    str(TERMINAL_HOLDER) if isinstance(inbound, TerminalCommandSubmitted) else None
+                )
 
     def _resolve_worker_name(self, login: str) -> str:
         """Return the name of the agent whose bot account is ``login``, or else ``@login``."""

@@ -13,14 +13,14 @@ from bot.features.claims.barriers import (
     find_policy_barrier,
 )
 from bot.features.performance.progress import NO_WORK_STATUS, StatusTracker
-from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
+from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     PROFILE_ACCOUNTS,
     AgentAttempt,
-    Booking,
+    AttemptBooking,
     ProfileAccount,
     find_attempt,
     find_intervention_reason,
@@ -70,7 +70,7 @@ def list_work_of_plan(plan: IssueId, state: State) -> tuple[IssueId, ...]:
     """Return ``plan`` and all items that it waits or waited for, directly or indirectly."""
     work = build_work_for_readers(state, None)
     return plan, *find_reachable(
-        plan, lambda item: (*work.find_work_items(item), *work.find_stated_dependencies(item))
+        plan, lambda item: (*work.find_child_work_items(item), *work.find_stated_dependencies(item))
     )
 
 
@@ -89,7 +89,7 @@ class SlotTracker:
         self._ended_attempts: list[tuple[IssueId, AgentAttempt]] = []
         self._runners: dict[tuple[str, str], _TrackedRunner] = {}
         self._accounts: dict[str, ProfileAccount] = {}
-        self._running_attempts: dict[Index, tuple[Booking, AgentAttempt]] = {}
+        self._running_attempts: dict[Index, tuple[AttemptBooking, AgentAttempt]] = {}
         self._scopes_by_item: dict[IssueId, RunnerScope] = {}
         self._trusted_authors: set[tuple[RepoId, UserId]] = set()
 
@@ -166,12 +166,14 @@ class SlotTracker:
                     "attempts": 1,
                     "issues": issue_numbers.setdefault(current_id, len(issue_numbers)),
                 }
-            if attempt.ending is AttemptEnding.PULL_REQUEST and _has_merged_pull(current_id, state):
+            if attempt.ending is AgentAttemptEnding.PULL_REQUEST and _has_merged_pull(
+                current_id, state
+            ):
                 values["merged"] = issue_numbers[current_id]
             yield from ((item, attempt.profile, *value) for value in values.items())
 
     def _sync_running_attempts(
-        self, profile: str, before: Collection[Booking], after: Collection[Booking]
+        self, profile: str, before: Collection[AttemptBooking], after: Collection[AttemptBooking]
     ) -> None:
         """End the attempts of ``profile`` that are no longer booked, and begin those that are newly booked."""
         tokens = {booking.token for booking in after}
@@ -186,7 +188,7 @@ class SlotTracker:
             ):
                 self._begin_attempt(booking, attempt)
 
-    def _begin_attempt(self, booking: Booking, attempt: AgentAttempt) -> None:
+    def _begin_attempt(self, booking: AttemptBooking, attempt: AgentAttempt) -> None:
         state = self._status_tracker.state
         item = booking.item
         self._running_attempts[booking.token] = booking, attempt
@@ -224,7 +226,7 @@ class SlotTracker:
         items = sorted(runner.planned or ()) or self._status_tracker.status
         runner.ready = {item: None for item in items if self._can_runner_take(runner, item)}
 
-    def _end_attempt(self, profile: str, booking: Booking) -> None:
+    def _end_attempt(self, profile: str, booking: AttemptBooking) -> None:
         _, begun = self._running_attempts.pop(booking.token)
         runner = self._runners[profile, booking.runner]
         runner.busy = runner.busy - 1
@@ -232,7 +234,7 @@ class SlotTracker:
         attempt = _find_attempt(booking.item, profile, booking.token, self._status_tracker.state)
         if attempt is None or attempt.ending is None:  # its issue was deleted
             attempt = replace(
-                begun, ending=AttemptEnding.STOPPED, time=booking.time, cost=booking.cost
+                begun, ending=AgentAttemptEnding.STOPPED, time=booking.time, cost=booking.cost
             )
         self._record_attempt_time(booking.item, attempt, self._now, attempt.time)
         if self._now >= self._since:

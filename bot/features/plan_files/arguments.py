@@ -36,7 +36,7 @@ class FileNamed:
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class MasterIssuePreview:
     """Describes the master issue that would be written in ``repository`` for a plan file."""
 
     repository: str
@@ -56,4 +56,4 @@ class FileConfirmed:
     """The operator's confirmation that ``file`` may be written as ``preview`` showed it."""
 
     file: FileNamed
-    preview: Preview
+    preview: MasterIssuePreview

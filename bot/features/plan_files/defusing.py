@@ -12,7 +12,7 @@ from html import unescape
 from markdown_it import MarkdownIt
 
 from bot.text.hidden_text import strip_hidden_text
-from bot.text.markdown.blocks import would_swallow_marker
+from bot.text.markdown.blocks import would_last_block_absorb_appended_comment
 
 _EMPTY_HTML_COMMENT = "<!-- -->"
 _USER_MENTION = (
@@ -71,7 +71,12 @@ def defuse_markdown(text: str) -> str:
         if last_token and last_token.type == "html_block"
         else None
     )
-    if last_token and last_token.map and opening and would_swallow_marker(text, "\n\n"):
+    if (
+        last_token
+        and last_token.map
+        and opening
+        and would_last_block_absorb_appended_comment(text, "\n\n")
+    ):
         return defuse_markdown(_escape_unclosed_tag(opening["name"], lines, last_token.map[0]))
     is_in_row = False
     for token in tokens:
@@ -91,7 +96,11 @@ def defuse_markdown(text: str) -> str:
             continue
         lines[start_line:end_line] = block.split("\n")
     text = "\n".join(lines)
-    if last_token and last_token.type == "fence" and would_swallow_marker(text, "\n\n"):
+    if (
+        last_token
+        and last_token.type == "fence"
+        and would_last_block_absorb_appended_comment(text, "\n\n")
+    ):
         return f"{text}\n{last_token.markup}"
     return text
 

@@ -16,10 +16,10 @@ from bot.state.visibility import may_readers_know
 from bot.text.escape import quote_as_code
 from bot.text.plan.paths import is_archived_path
 from bot.text.plan.source_mark import (
-    SourceMark,
-    parse_source_mark,
-    render_source_mark,
-    split_at_source_mark,
+    SourceFileMark,
+    parse_source_file_mark,
+    render_source_file_mark,
+    split_body_at_source_file_mark,
 )
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, RepoId, TextId
@@ -54,7 +54,7 @@ class MasterIssue:
     body_id: TextId
     body: str
     """The issue's description, which is stored as the text ``body_id``."""
-    mark: SourceMark
+    mark: SourceFileMark
 
 
 def make_file_key(target: RepoId, home: RepoId | None, path: str) -> str:
@@ -83,7 +83,7 @@ def list_master_issues(
         if issue.body is None or get_stored_marks(issue.id, state).marks.not_planned:
             continue
         body = get_text(issue.body) or ""
-        mark = parse_source_mark(body)
+        mark = parse_source_file_mark(body)
         if mark is not None:
             yield MasterIssue(issue.id, issue.body, body, mark)
 
@@ -94,12 +94,12 @@ def render_description(file: PlanFile, issue: MasterIssue | None, state: State, 
     # As a quote, the footer belongs to no section of the plan.
     text = f"{file.plan.text}\n\n> {_render_source_footer(file, repo, state, pages)}"
     is_archived = is_archived_path(file.path)
-    mark = render_source_mark(
-        SourceMark(file.key, file.plan.version, fingerprint_lines(text), is_archived)
+    mark = render_source_file_mark(
+        SourceFileMark(file.key, file.plan.version, fingerprint_lines(text), is_archived)
     )
     if issue is None:
         return f"{text}\n\n{mark}"
-    above, below = split_at_source_mark(issue.body)
+    above, below = split_body_at_source_file_mark(issue.body)
     return f"{merge_file_into_issue(issue.mark.lines, above, text)}\n\n{mark}{below}"
 
 

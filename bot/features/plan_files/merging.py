@@ -10,20 +10,22 @@ from difflib import SequenceMatcher
 
 from bot.features.plan_lines.diff import LineEdit, split_off_item_names
 from bot.github.writes.marker import hash_text
-from bot.text.plan.source_mark import LINE_DIGEST_LENGTH, WrittenLine
+from bot.text.plan.source_mark import LINE_DIGEST_LENGTH, CopiedLineDigest
 
 MIN_REWORDING_SIMILARITY = 0.5
 """The share of words that a new line must have in common with a removed line to count as its rewording."""
 _CHECKBOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)([ xX])(?=\][ \t])")
 
 
-def fingerprint_lines(text: str) -> tuple[WrittenLine, ...]:
+def fingerprint_lines(text: str) -> tuple[CopiedLineDigest, ...]:
     """Return the digest and the tick of each line of ``text``, which the issue's mark stores for later merges."""
-    return tuple(WrittenLine(_digest_line(line), _is_ticked(line)) for line in text.split("\n"))
+    return tuple(
+        CopiedLineDigest(_digest_line(line), _is_ticked(line)) for line in text.split("\n")
+    )
 
 
 def merge_file_into_issue(
-    base_lines: Sequence[WrittenLine], issue_text: str, file_text: str
+    base_lines: Sequence[CopiedLineDigest], issue_text: str, file_text: str
 ) -> str:
     """Return ``file_text`` with the changes that were made in ``issue_text`` since ecos wrote ``base_lines``.
 
@@ -57,7 +59,7 @@ def merge_file_into_issue(
 
 
 def _match_unchanged_lines(
-    base_lines: Sequence[WrittenLine], lines: Sequence[str]
+    base_lines: Sequence[CopiedLineDigest], lines: Sequence[str]
 ) -> dict[int, int]:
     """Map the index of each base line that is still in ``lines`` to its index there, also if it was moved."""
     base_digests = [line.digest for line in base_lines]
@@ -104,7 +106,7 @@ def _match_reworded_lines(
     return positions
 
 
-def _merge_line(base_line: WrittenLine, issue_line: str, file_line: str) -> str:
+def _merge_line(base_line: CopiedLineDigest, issue_line: str, file_line: str) -> str:
     """Return the file's line with the item names of the issue's line, and with the issue's tick if that was
     changed there.
     """

@@ -1,10 +1,10 @@
 """Defines the operations of `ecos split FILE`. Only the operator can call them; no agent can."""
 
-from bot.api.operation import Effect, Handler, HandlerParts, Operation
-from bot.features.plan_files.arguments import FileConfirmed, FileNamed, Preview
+from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
+from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 
 
-def _build_preview_handler(parts: HandlerParts) -> Handler[FileNamed, Preview]:
+def _build_preview_handler(parts: HandlerParts) -> Handler[FileNamed, MasterIssuePreview]:
     from bot.features.plan_files.service.handlers import preview_file
 
     return preview_file
@@ -20,6 +20,11 @@ def _build_write_handler(parts: HandlerParts) -> Handler[FileConfirmed, str]:
 
 
 PREVIEW = Operation(
-    "plan_files.preview", FileNamed, Preview, _build_preview_handler, Effect.READS, slow=True
+    "plan_files.preview",
+    FileNamed,
+    MasterIssuePreview,
+    _build_preview_handler,
+    OperationEffect.READS,
+    slow=True,
 )
 WRITE = Operation("plan_files.write", FileConfirmed, str, _build_write_handler, slow=True)

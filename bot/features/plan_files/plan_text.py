@@ -10,8 +10,8 @@ from bot.features.plan_files.shortening import cut_to_fit, fits_in_issue, reduce
 from bot.features.split.plan_header import is_plan
 from bot.github.writes.marker import hash_text
 from bot.text.hidden_text import strip_terminal_escapes
-from bot.text.markdown.document import Block
-from bot.text.markdown.lists import find_heading_level, render_visible_piece
+from bot.text.markdown.document import BlockKind
+from bot.text.markdown.lists import find_heading_level, render_piece_as_plain_text
 from bot.text.markdown.reader import parse_markdown
 from bot.text.plain import to_plain_line
 from bot.text.plan.front_matter import read_front_matter
@@ -72,8 +72,8 @@ def _choose_title(path: PurePosixPath, content: str) -> str:
         return to_plain_line(path.parent.name, MAX_FILE_TITLE_CHARS)
     content = content[front_matter.span.stop :]
     for line in parse_markdown(content).lines:
-        if line.block is Block.HEADING and find_heading_level(line, content) == 1:
-            words = "".join(render_visible_piece(piece, content) for piece in line.pieces)
+        if line.block is BlockKind.HEADING and find_heading_level(line, content) == 1:
+            words = "".join(render_piece_as_plain_text(piece, content) for piece in line.pieces)
             if title := to_plain_line(words, MAX_FILE_TITLE_CHARS):
                 return title
     return to_plain_line(path.stem, MAX_FILE_TITLE_CHARS) or "Plan"

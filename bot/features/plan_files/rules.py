@@ -7,10 +7,15 @@ from typing import Any
 from bot.features.plan_lines.rules import decide_description_rewrite
 from bot.github import listing
 from bot.github.objects import IssueWithLabels, parse_shape, to_actor
-from bot.github.writes.classify import Success, fetch_pages_and_classify, postpone_or_give_up
+from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
-from bot.github.writes.task import Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -18,7 +23,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.message import MistakeKind, MistakeNoted
@@ -28,7 +33,7 @@ from bot.state.fold.receipts import ReceiptHandler
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.pending import PendingAction
-from bot.text.plan.source_mark import parse_source_mark
+from bot.text.plan.source_mark import parse_source_file_mark
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
@@ -62,12 +67,12 @@ def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decisio
     """
     if not isinstance(inbound, PlanFileRead):
         return EMPTY_DECISION
-    accepted = OperatorAnswered(())
+    accepted = TerminalCommandAnswered(())
     state = situation.known
     if inbound.over is None:
         return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
     if inbound.item not in state.items:
-        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     return Decision(
         (*decide_description_rewrite(inbound.item, inbound.over, inbound.body, state), accepted)
     )
@@ -78,20 +83,22 @@ def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-def _attach_title_and_body(task: Task, action: FilePlan, audience: Audience) -> Task:
+def _attach_title_and_body(task: WriteTask, action: FilePlan, audience: Audience) -> WriteTask:
     title = audience.words(action.title)
     plan = None if title is None else NewIssue(title)
     return replace(task, plan=plan, text=audience.words(action.body))
 
 
-async def _open_issue(task: Task) -> WriteResult:
+async def _open_issue(task: WriteTask) -> WriteResult:
     """Open the master issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
-    wanted_mark = parse_source_mark(task.text or "")
+    wanted_mark = parse_source_file_mark(task.text or "")
     if wanted_mark is None or task.tries.uncertain:
         return await file_issue(task)
 
     def is_for_file(issue: IssueWithLabels) -> bool:
-        mark = parse_source_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
+        mark = (
+            parse_source_file_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
+        )
         return (
             mark is not None
             and mark.key == wanted_mark.key
@@ -105,11 +112,11 @@ async def _open_issue(task: Task) -> WriteResult:
     search_result = await fetch_pages_and_classify(
         task, listing.build_items_call(task.installation, task.repo), list_numbers
     )
-    if not isinstance(search_result, Success):
+    if not isinstance(search_result, CallSuccess):
         return postpone_or_give_up(task, search_result)
     if not search_result.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
-    return Performed(
+    return WritePerformed(
         search_result.status, already=True, details=Details(IssueFiled(min(search_result.body)))
     )
 
@@ -134,7 +141,7 @@ LOG_DESCRIPTION = LogDescription(
 WRITE = WriteKind(
     action=FilePlan,
     target=make_item_target("plan-file"),
-    urgency=Urgency.ONCE,
+    urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.TWIN,
     perform=_open_issue,
     settle=close_duplicate_issues,

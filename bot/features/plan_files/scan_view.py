@@ -8,14 +8,14 @@ from bot.features.split.origin import find_origin_plan, parse_split_origin
 from bot.features.split.recognition import build_part_found, list_part_facts
 from bot.frozen import replace
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkDeclared, Origin, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
 from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.fold.facts import apply_fact
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.text.plan.source_mark import parse_source_mark
+from bot.text.plan.source_mark import parse_source_file_mark
 from bot.vocabulary import ItemKind, Permission, Relation
 from bot.work.endings import is_dropped
 
@@ -33,7 +33,7 @@ def add_filed_issues(state: State, words: TextLookup) -> State:
         if issue.kind is not ItemKind.ISSUE or issue.body is None or is_dropped(issue.id, state):
             continue
         body = words(issue.body) or ""
-        if parse_source_mark(body) is not None:
+        if parse_source_file_mark(body) is not None:
             _add_master_issue(view, issue)
         origin = parse_split_origin(body)
         plan = find_origin_plan(origin, view) if origin else None
@@ -56,5 +56,5 @@ def _add_master_issue(view: State, issue: ItemSnapshot) -> None:
     for part in (item for entry in stored_entries.entries for item in entry.items):
         if part in view.items and may_readers_know_if_reachable(view, part.repo, issue.id.repo):
             link = Link(part, Relation.PART_OF, issue.id)
-            declared = LinkDeclared(link, Origin(issue.id), by, issue.created_at)
+            declared = LinkAddedByCommand(link, Origin(issue.id), by, issue.created_at)
             apply_fact(view, declared, view.applied, issue.created_at)

@@ -9,7 +9,7 @@ from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
 MAX_PLAN_CHARS = 45_000
 """The maximum length of a file's text in an issue. The rest of a body is for the footer, the mark and later
@@ -99,7 +99,9 @@ def _belongs_in_outline(block: _MarkdownBlock, context: Sequence[_MarkdownBlock]
     if topic in _ORDER_TOPICS and len(block.text) <= MAX_CONTEXT_BLOCK_CHARS:
         return True
     context_text = "".join(f"{outer.text}\n\n" for outer in context)
-    parsed_outline = read_outline(parse_markdown(context_text + block.text), build_grammar())
+    parsed_outline = read_outline(
+        parse_markdown(context_text + block.text), build_grammar_settings()
+    )
     return any(
         entry.start >= len(context_text)
         for entry in (*parsed_outline.entries, *parsed_outline.criteria)

@@ -10,7 +10,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.text import TextLookup
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
@@ -82,7 +82,7 @@ def _describe_fact(fact: PlanFilesObserved, log: LogFormatter) -> str:
     return f"the plan files of {log.format_repository(fact.repo)} are known"
 
 
-FOLD = Fold(PlanFilesObserved, _store_plan_files)
+FOLD = FactFold(PlanFilesObserved, _store_plan_files)
 DESCRIPTIONS = (
     LogDescription(PlanFilesListed, _describe_inbound),
     LogDescription(PlanFilesObserved, _describe_fact),

@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.features.plan_finder.facts import FILE_LISTS, FileList, ListGapReason, PlanFilesListed
 from bot.github.files.tree import build_tree_call, read_tree
 from bot.github.reader import NotOffered
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.survey import Send
 from bot.record.payload import Received
 from bot.record.text import Place, Text, make_salted_text
@@ -19,7 +19,7 @@ MAX_PATH_LENGTH = 250
 """The length of the longest path that is kept. With ``MAX_PLAN_FILES``, it makes a list fit into one log entry."""
 
 
-def is_file_list_current(repo: RepoId, pushed_at: Instant, context: Context) -> bool:
+def is_file_list_current(repo: RepoId, pushed_at: Instant, context: WorkerContext) -> bool:
     """Return whether the ledger has the plan files of ``repo`` as they have been since its last push."""
     stored = FILE_LISTS.of(context.state).get(repo)
     if stored is None or stored.pushed_at != pushed_at or stored.gap is ListGapReason.REFUSED:
@@ -28,7 +28,7 @@ def is_file_list_current(repo: RepoId, pushed_at: Instant, context: Context) -> 
 
 
 async def update_file_list(
-    repo: RepoId, pushed_at: Instant, context: Context, send: Send, salt: bytes
+    repo: RepoId, pushed_at: Instant, context: WorkerContext, send: Send, salt: bytes
 ) -> None:
     """Fetch the plan files of ``repo`` with one request, and log them if they differ from the state. Raises Outage."""
     paths, gap = await _fetch_plan_paths(context.state.repositories[repo], send)

@@ -7,11 +7,17 @@ from bot.github.changes import PushedRepository
 from bot.github.objects import to_instant
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.freshness import can_repo_change
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source
+from bot.record.inbound import (
+    CommitsPushed,
+    Inbound,
+    InstallationChanged,
+    RepositorySnapshot,
+    Source,
+)
 from bot.vocabulary import FOREVER, HOUR, Instant, RepoId
 
 DELAY_KEY = "plan files"
@@ -21,9 +27,9 @@ DELAY_KEY = "plan files"
 class PlanFinder(FeatureWorker):
     """The background worker that asks GitHub for the plan files of one repository after another."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._wake = Signal(context.scheduler)
+        self._wake = WakeSignal(context.scheduler)
         self._pushed_repos: set[RepoId] = set()
         """The repositories for which a push was reported. GitHub's time of a push may lag, and has only whole
         seconds.
@@ -63,7 +69,7 @@ class PlanFinder(FeatureWorker):
         A push may add a plan file. A change of an installation may grant the permission to read files.
         """
         match inbound:
-            case Pushed(Source(repository=RepositorySnapshot(id=repo)), numbers=()):
+            case CommitsPushed(Source(repository=RepositorySnapshot(id=repo)), numbers=()):
                 self._pushed_repos.add(repo)
                 self._wake.set()
             case InstallationChanged():

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import dataclass
-from bot.text.section import copy_sections, strip_sections
+from bot.text.section import copy_sections_to_other_body, strip_sections
 
 _LINE_ENDING = re.compile(r"(\r\n|\r|\n)")
 _UNTICKED_BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
@@ -116,7 +116,7 @@ def replace_text_in_body(body: str, old_text: str, new_text: str) -> str | None:
     if [*map(bool, split_lines(old_text))] != [
         *map(bool, split_lines(new_text))
     ]:  # Lines are added or removed.
-        return copy_sections(body, new_text)
+        return copy_sections_to_other_body(body, new_text)
     pairs = [
         pair for pair in zip(split_lines(old_text), split_lines(new_text), strict=True) if pair[0]
     ][::-1]

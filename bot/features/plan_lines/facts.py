@@ -8,7 +8,7 @@ from bot.features.drafts.facts import BodyEdit, Cited
 from bot.features.drafts.stamps import compute_text_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.frozen import dataclass, replace
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, PlanEntry
 from bot.record.inbound import Actor, FeatureInbound
@@ -16,7 +16,7 @@ from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.message import Message
 from bot.record.payload import Done
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -25,7 +25,7 @@ from bot.vocabulary import DraftId, Index, Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Box:
+class PlanCheckbox:
     """Identifies a checkbox of a plan as the ``nth`` entry that stands for ``item``.
 
     Unlike an offset, this survives most edits of the plan.
@@ -35,13 +35,13 @@ class Box:
     nth: int
 
 
-def map_boxes_by_entry_start(entries: Iterable[PlanEntry]) -> dict[int, tuple[Box, ...]]:
+def map_boxes_by_entry_start(entries: Iterable[PlanEntry]) -> dict[int, tuple[PlanCheckbox, ...]]:
     """Return the boxes of each plan entry, keyed by the offset at which the entry starts."""
     occurrences = Counter[IssueId]()
     boxes = {}
     for entry in entries:
         occurrences.update(entry.items)
-        boxes[entry.start] = tuple(Box(item, occurrences[item]) for item in entry.items)
+        boxes[entry.start] = tuple(PlanCheckbox(item, occurrences[item]) for item in entry.items)
     return boxes
 
 
@@ -55,7 +55,7 @@ class EditLines(BodyEdit):
     text: TextId
     writer: Actor
     since: Instant
-    boxes: tuple[Box, ...] = ()
+    boxes: tuple[PlanCheckbox, ...] = ()
     """The boxes that the edit ticks."""
     asked: bool = False
     """Whether somebody asked for the edit by an approval or an undo. That person is told if it is not written."""
@@ -92,7 +92,7 @@ class BoxesSeen(Fact):
     """Records that ``boxes`` were seen ticked in the plan ``item``, so that ecos never ticks them again."""
 
     item: IssueId
-    boxes: tuple[Box, ...]
+    boxes: tuple[PlanCheckbox, ...]
 
 
 @kind("ticks-due")
@@ -102,11 +102,11 @@ class TicksDue(FeatureInbound):
     item: IssueId
     over: TextId
     text: TextId
-    boxes: tuple[Box, ...]
+    boxes: tuple[PlanCheckbox, ...]
 
 
 @kind("diff-applied")
-class DiffApplied(Detail):
+class DiffApplied(FeatureDetail):
     """The result of applying the diff of ``draft`` to the description ``over``."""
 
     draft: DraftId
@@ -147,7 +147,7 @@ class Lines:
 
     ticking: Provenance | None = None
     """The person who gave ``--tick``, or None if boxes are not ticked automatically."""
-    ticked: tuple[Box, ...] = ()
+    ticked: tuple[PlanCheckbox, ...] = ()
     """The boxes that have been ticked at some time. ecos never ticks them again."""
     wanted: EditLines | None = None
     """The edit that was decided last."""
@@ -163,7 +163,9 @@ class Lines:
 
 def _follow_transferred_item(lines: Lines, item: IssueId, new_item: IssueId) -> Lines:
     """Return ``lines`` with the ticked boxes of a transferred ``item`` pointing to ``new_item``."""
-    ticked = tuple(Box(new_item, box.nth) if box.item == item else box for box in lines.ticked)
+    ticked = tuple(
+        PlanCheckbox(new_item, box.nth) if box.item == item else box for box in lines.ticked
+    )
     return lines if ticked == lines.ticked else replace(lines, ticked=ticked)
 
 
@@ -180,7 +182,7 @@ def _store_if_item_exists(branch: State, item: IssueId, lines: Lines, index: Ind
         LINE_EDIT_STATES.put(branch, item, lines, index)
 
 
-def _add_ticked_boxes(lines: Lines, boxes: Iterable[Box]) -> Lines:
+def _add_ticked_boxes(lines: Lines, boxes: Iterable[PlanCheckbox]) -> Lines:
     return replace(lines, ticked=tuple(sorted({*lines.ticked, *boxes})))
 
 
@@ -250,9 +252,9 @@ def _record_edit_receipt(
 
 
 FOLDS = (
-    Fold(LinesDecided, _fold_lines_decided),
-    Fold(LinesRead, _fold_lines_read),
-    Fold(TickingSet, _fold_ticking_set),
-    Fold(BoxesSeen, _fold_boxes_seen),
+    FactFold(LinesDecided, _fold_lines_decided),
+    FactFold(LinesRead, _fold_lines_read),
+    FactFold(TickingSet, _fold_ticking_set),
+    FactFold(BoxesSeen, _fold_boxes_seen),
 )
 RECEIPT = ReceiptHandler(EditLines, _record_edit_receipt)

@@ -22,7 +22,7 @@ from bot.record.inbound import Actor, Inbound
 from bot.record.text import Place, make_salted_text
 from bot.state import keys
 from bot.state.model import State
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 
 
 def _list_state_keys(inbound: Inbound, state: State) -> tuple[str, ...]:
@@ -51,7 +51,9 @@ async def _apply_approved_diffs(asked: GatherRequest, asking: GatherSources) -> 
         if (description_id := asked.state.items[draft.item].body) is None:
             continue
         contents = (
-            await asking.read_texts(TextRequest((draft.body, description_id), (), build_grammar()))
+            await asking.read_texts(
+                TextRequest((draft.body, description_id), (), build_grammar_settings())
+            )
         ).contents
         if edits := diff.parse_line_edits(
             contents.get(draft.body, ""), contents.get(description_id, "")

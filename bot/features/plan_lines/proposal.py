@@ -7,18 +7,22 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Pair
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanWorkPair
 from bot.features.plan_lines import diff
 from bot.features.plan_lines.diff import LineEdit
-from bot.features.plan_lines.facts import Box, get_line_edit_state, map_boxes_by_entry_start
+from bot.features.plan_lines.facts import (
+    PlanCheckbox,
+    get_line_edit_state,
+    map_boxes_by_entry_start,
+)
 from bot.features.plan_lines.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.entries import CountsAsWork, Entry, EntryKind
+from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
 from bot.text.escape import format_code_block
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
+from bot.text.outline import read_outline_entries
 from bot.text.plain import to_plain_line
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
@@ -54,16 +58,16 @@ class PlanDescription:
             {entry.start: entry.items for entry in stored_entries.entries} if stored_entries else {}
         )
         self._work_by_start = {
-            entry.start: entry.items for entry in audience.work.list_entries(item)
+            entry.start: entry.items for entry in audience.work.list_plan_work_entries(item)
         }
         self.entries = self._parse_entries(self.text)
 
-    def _parse_entries(self, text: str) -> tuple[Entry, ...]:
+    def _parse_entries(self, text: str) -> tuple[OutlineEntry, ...]:
         state = self._audience.state
         repository = self._audience.where
         if state.app is None:
             return ()
-        return read_entries(
+        return read_outline_entries(
             parse_markdown(text),
             name_lookup.get_thread_grammar(state, state.app, repository),
             MAX_FACT_TEXT_LENGTH,
@@ -76,7 +80,7 @@ class PlanDescription:
             combine_final_statuses(tuple(map(work.resolve_duplicate, items)), work) is Status.DONE
         )
 
-    def are_named_items_done(self, entry: Entry) -> bool:
+    def are_named_items_done(self, entry: OutlineEntry) -> bool:
         """Return whether ``entry`` stands for items, all of them are known here, and they are done."""
         state = self._audience.state
         repository = self._audience.where
@@ -92,7 +96,7 @@ class PlanDescription:
             and self.is_work_done(work)
         )
 
-    def list_solving_items(self, entry: Entry) -> list[IssueId]:
+    def list_solving_items(self, entry: OutlineEntry) -> list[IssueId]:
         """List the items that ``entry`` names after "solved by" and the like, or nothing unless all are known here.
 
         The entry only cites these items, so a person decides whether it is ticked.
@@ -117,7 +121,9 @@ class PlanDescription:
         ]
         return items if len(items) == len(targets) else []
 
-    def build_edit(self, entry: Entry, *, tick: bool, add: Sequence[IssueId] = ()) -> LineEdit:
+    def build_edit(
+        self, entry: OutlineEntry, *, tick: bool, add: Sequence[IssueId] = ()
+    ) -> LineEdit:
         """Build the edit of the line of ``entry``, which may tick its box and appends the names of the items
         in ``add``.
         """
@@ -138,9 +144,11 @@ class PlanDescription:
         work = self._audience.work
         state = self._audience.state
         assigned_items = {item for items in self._work_by_start.values() for item in items}
-        parent_positions = {task.under for task in self.entries if task.kind is EntryKind.TASK}
+        parent_positions = {
+            task.under for task in self.entries if task.kind is OutlineEntryKind.TASK
+        }
         for position, entry in enumerate(self.entries):
-            if entry.kind is not EntryKind.TASK or entry.counts is CountsAsWork.NOWHERE:
+            if entry.kind is not OutlineEntryKind.TASK or entry.counts is WhereCountsAsWork.NOWHERE:
                 continue
             if entry.stands:
                 if entry.ticked is False and self.are_named_items_done(entry):
@@ -157,7 +165,7 @@ class PlanDescription:
             matched = (
                 item
                 for item in matches.get(position, ())
-                if item in work.find_work_items(self.item)
+                if item in work.find_child_work_items(self.item)
                 and item not in assigned_items
                 and position not in parent_positions
             )
@@ -189,7 +197,9 @@ class PlanDescription:
         ]
 
 
-def compute_due_ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Box, ...]] | None:
+def compute_due_ticks(
+    item: IssueId, audience: Audience
+) -> tuple[str, tuple[PlanCheckbox, ...]] | None:
     """Return the description with the ticks that ``--tick`` makes now, and their boxes, or None if there are none."""
     state = audience.state
     work = audience.work
@@ -226,7 +236,7 @@ def compute_due_ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Box
 
 
 def render_lines_proposal(
-    brief: Brief, pairs: Iterable[Pair], signature: str, audience: Audience
+    brief: Brief, pairs: Iterable[PlanWorkPair], signature: str, audience: Audience
 ) -> tuple[str, tuple[IssueId, ...]] | None:
     """Return the text that proposes edits of a plan's lines, and the items that it cites, or None if no line
     needs an edit.
@@ -259,7 +269,7 @@ def render_lines_proposal(
 
 
 def _group_matches_by_entry(
-    brief: Brief, pairs: Iterable[Pair], entries: Sequence[Entry]
+    brief: Brief, pairs: Iterable[PlanWorkPair], entries: Sequence[OutlineEntry]
 ) -> dict[int, list[IssueId]]:
     """Return the matched work for the index of each entry, without the items that the entry already cites or
     waits for.
@@ -269,7 +279,7 @@ def _group_matches_by_entry(
         position: [
             work.item
             for work in brief.work
-            if Pair(fact.id, work.id) in paired
+            if PlanWorkPair(fact.id, work.id) in paired
             and work.id not in fact.refers
             and all(required.number != work.item.number for required in entry.requires)
         ]

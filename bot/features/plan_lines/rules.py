@@ -6,7 +6,6 @@ from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.plan_lines.facts import (
     LINE_EDIT_STATES,
-    Box,
     BoxesSeen,
     DiffApplied,
     DiffRefused,
@@ -14,6 +13,7 @@ from bot.features.plan_lines.facts import (
     LinesDecided,
     LinesRead,
     LinesUndone,
+    PlanCheckbox,
     TickingChanged,
     TickingSet,
     TicksDue,
@@ -28,9 +28,9 @@ from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.action import Action, Reply
-from bot.record.fact import BodySeen, Fact
+from bot.record.fact import Fact, ItemBodyTextSeen
 from bot.record.inbound import Actor, Inbound, ItemWritten
-from bot.record.leaving import ThreadLeft
+from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -101,11 +101,11 @@ def _list_edit_facts(
 ) -> tuple[Fact, ...]:
     """Return the facts that record the decision to write ``edit``.
 
-    From the first ``BodySeen`` on, people's edits are stored, so that an edit which ecos's write overwrites
+    From the first ``ItemBodyTextSeen`` on, people's edits are stored, so that an edit which ecos's write overwrites
     is restored.
     """
-    original = BodySeen(edit.item, edit.over, state.items[edit.item].created_at)
-    planned = BodySeen(edit.item, edit.text, edit.since, True, edit.over, planned=True)
+    original = ItemBodyTextSeen(edit.item, edit.over, state.items[edit.item].created_at)
+    planned = ItemBodyTextSeen(edit.item, edit.text, edit.since, True, edit.over, planned=True)
     if edit.item in state.bodies:
         return planned, LinesDecided(edit, draft)
     return original, planned, LinesDecided(edit, draft)
@@ -117,7 +117,7 @@ def decide_lines_inbound(inbound: Inbound, situation: Situation) -> Decision:
     It writes due ticks, stops ticking when ecos leaves the thread, and records ticked boxes and descriptions
     that were read.
     """
-    if not (situation.heard or isinstance(inbound, TicksDue | ThreadLeft | ItemWritten)):
+    if not (situation.heard or isinstance(inbound, TicksDue | LeaveThreadRequested | ItemWritten)):
         return EMPTY_DECISION
     item = get_ordering_item(inbound)
     state = situation.known
@@ -129,7 +129,7 @@ def decide_lines_inbound(inbound: Inbound, situation: Situation) -> Decision:
             if lines.ticking
             else EMPTY_DECISION
         )
-    if isinstance(inbound, ThreadLeft):
+    if isinstance(inbound, LeaveThreadRequested):
         return Decision((TickingSet(item),)) if lines.ticking else EMPTY_DECISION
     facts = [*_record_newly_ticked_boxes(item, state)]
     if isinstance(inbound, ItemWritten) and inbound.relayed and inbound.item.body:
@@ -141,7 +141,9 @@ def _record_newly_ticked_boxes(item: IssueId, state: State) -> Iterator[Fact]:
     """Yield a ``BoxesSeen`` with the boxes of ``item`` that are ticked for the first time, if there are any."""
     entries = stored_entries.entries if (stored_entries := PLAN_ENTRIES.of(state).get(item)) else ()
     boxes = map_boxes_by_entry_start(entries)
-    ticked: set[Box] = {box for entry in entries if entry.ticked for box in boxes[entry.start]}
+    ticked: set[PlanCheckbox] = {
+        box for entry in entries if entry.ticked for box in boxes[entry.start]
+    }
     if new_boxes := ticked.difference(get_line_edit_state(item, state).ticked):
         yield BoxesSeen(item, tuple(sorted(new_boxes)))
 

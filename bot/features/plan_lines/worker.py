@@ -10,7 +10,7 @@ from bot.features.plan_lines.proposal import compute_due_ticks
 from bot.frozen import replace
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -28,7 +28,7 @@ TICK_DELAY = Duration(10_000)
 class LineWorker(FeatureWorker):
     """The worker that finds boxes whose work is done, and reports ecos's own edits of descriptions to the log."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._last_checked_state: State | None = None
         """The state in which the worker last looked for boxes to tick."""

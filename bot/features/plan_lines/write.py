@@ -6,17 +6,22 @@ from bot.features.drafts.body_edits import find_earliest_body_write_time
 from bot.features.plan_lines import diff
 from bot.features.plan_lines.facts import EditLines
 from bot.features.plan_lines.texts import TEXTS
-from bot.github.writes.classify import Success, postpone_or_give_up
+from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
-from bot.github.writes.task import GivenUp, Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import GivenUp, WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.text.section import hash_section_content
 
 
-async def write_edited_lines(task: Task) -> WriteResult:
+async def write_edited_lines(task: WriteTask) -> WriteResult:
     """Replace the description ``task.over`` with ``task.restored`` on GitHub.
 
     If the description has changed or would be too long, post the notice ``task.text`` instead, if there is
@@ -25,9 +30,11 @@ async def write_edited_lines(task: Task) -> WriteResult:
     if task.restored is None or task.over is None:
         return GivenUp("the description is erased", task.tries.uncertain)
     current = await fetch_issue_body(task)
-    if not isinstance(current, Success):
+    if not isinstance(current, CallSuccess):
         return postpone_or_give_up(task, current)
-    done = Performed(200, text=hash_section_content(task.restored), as_of=task.as_of, already=True)
+    done = WritePerformed(
+        200, text=hash_section_content(task.restored), as_of=task.as_of, already=True
+    )
     if diff.replace_text_in_body(current.body, task.restored, task.restored) is not None:
         return done
     body = diff.replace_text_in_body(current.body, task.over, task.restored)
@@ -35,17 +42,19 @@ async def write_edited_lines(task: Task) -> WriteResult:
         result = done if task.text is None else await post_reply(task)
         reason = "the description has changed, or would be too long"
         return (
-            replace(result, text=None, refusal=reason) if isinstance(result, Performed) else result
+            replace(result, text=None, refusal=reason)
+            if isinstance(result, WritePerformed)
+            else result
         )
     if (postponement := postpone_if_too_soon(task, current.at)) is not None:
         return postponement
     written = await write_issue_body(task, body)
-    if not isinstance(written, Success):
+    if not isinstance(written, CallSuccess):
         return classify_failure_with_quiet_period(task, written)
     return replace(done, status=written.status, already=False, request_id=written.request_id)
 
 
-def _attach_texts(task: Task, action: EditLines, audience: Audience) -> Task:
+def _attach_texts(task: WriteTask, action: EditLines, audience: Audience) -> WriteTask:
     """Return ``task`` with the old and the new description, and with the notice to post if the edit cannot be
     written.
     """
@@ -63,7 +72,7 @@ def _attach_texts(task: Task, action: EditLines, audience: Audience) -> Task:
 WRITE = WriteKind(
     action=EditLines,
     target=make_item_target("body"),
-    urgency=Urgency.ONCE,
+    urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.TWIN,
     perform=write_edited_lines,
     settle=settle_reply,

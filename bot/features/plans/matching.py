@@ -6,8 +6,8 @@ Matching them takes the words of entries and titles, which the state does not ha
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.part_titles import (
@@ -19,10 +19,10 @@ from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Decided
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, Relation
-from bot.work.changes import find_touched_items
+from bot.work.changes import find_items_touched_by_log_entry
 
 
 @kind("parts-matched")
@@ -39,13 +39,13 @@ class PartMatcher(FeatureWorker):
     It compares all plans at the start of a term, and then those whose description or parts changed.
     """
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._plans_to_compare = set[IssueId]()
         self._last_compared_texts: dict[IssueId, object] = {}
         """For each plan, the texts that were compared last."""
         self._is_comparing = False
-        self._wake = Signal(context.scheduler)
+        self._wake = WakeSignal(context.scheduler)
 
     @property
     def busy(self) -> bool:
@@ -54,7 +54,7 @@ class PartMatcher(FeatureWorker):
     def on_decision(self, decided: Decided) -> None:
         state = self._context.state
         plans = PLAN_ENTRIES.of(state)
-        touched_items = find_touched_items(state, decided) if plans else ()
+        touched_items = find_items_touched_by_log_entry(state, decided) if plans else ()
         for item in touched_items:
             links = state.links_of.get(item, ())
             self._plans_to_compare.update(
@@ -109,7 +109,7 @@ def _fold_matches(branch: State, fact: PartsMatched, index: Index, now: Instant)
         MATCHED_PARTS.drop(branch, fact.item, index)
 
 
-FOLD = Fold(PartsMatched, _fold_matches)
+FOLD = FactFold(PartsMatched, _fold_matches)
 DESCRIPTIONS = (
     LogDescription(
         PartsCompared,

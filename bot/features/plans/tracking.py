@@ -24,13 +24,13 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.observed import Hindrance
+from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS, TrackingChanged
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.repo_settings import list_configured_masters
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
 from bot.work.plan import compute_progress
@@ -41,12 +41,12 @@ REQUIRED_PERMISSION = Permission.TRIAGE
 
 @dataclass(frozen=True, slots=True)
 class Track(Command):
-    target: Mention | None = None
+    target: ItemMention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Untrack(Command):
-    target: Mention | None = None
+    target: ItemMention | None = None
 
 
 class TrackingOutcome(StrEnum):
@@ -136,7 +136,7 @@ def _list_other_repositories(
     return find_other_repository(command.target, where, state)
 
 
-def _list_regrouped_items(command: Track | Untrack) -> tuple[Mention | None]:
+def _list_regrouped_items(command: Track | Untrack) -> tuple[ItemMention | None]:
     """Return the items whose parts the command may change, which is only its target."""
     return (command.target,)
 
@@ -169,7 +169,7 @@ def _build_command_subject(command: Track | Untrack) -> CommandSubject:
     if isinstance(command, Untrack):
         return CommandSubject((command.target,), matter="tracking", undoes=True)
     return CommandSubject(
-        (command.target,), (Hindrance.CLOSED,), matter="tracking", is_lasting=True
+        (command.target,), (LateCommandSkipReason.CLOSED,), matter="tracking", is_lasting=True
     )
 
 
@@ -192,6 +192,6 @@ COMMAND_HANDLERS = (
         subject=_build_command_subject,
     ),
 )
-FOLD = Fold(TrackingChanged, _store_tracking)
+FOLD = FactFold(TrackingChanged, _store_tracking)
 MESSAGE_RENDERER = MessageRenderer(TrackingReply, _render_tracking_reply)
 LOG_DESCRIPTION = LogDescription(TrackingChanged, _describe_tracking_change)

@@ -15,15 +15,15 @@ from bot.record.message import Message
 from bot.record.policy import LOGIN_PATTERN
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.silence import get_silence_end
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.repo_settings import should_notify_when_unblocked
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId
 from bot.work.reasons import Status
-from bot.work.references import is_text_waived
-from bot.work.status import Work
+from bot.work.references import are_unresolved_references_in_text_waived
+from bot.work.status import WorkModel
 
 TEXTS = MessageTemplates(__file__)
 WAITING_ITEMS = FeatureTable(
@@ -80,7 +80,7 @@ def detect_blocker_change(item: IssueId, audience: Audience) -> WaitSeen | None:
     return WaitSeen(item, blockers, is_unblocked)
 
 
-def _list_blockers(item: IssueId, work: Work) -> tuple[IssueId, ...]:
+def _list_blockers(item: IssueId, work: WorkModel) -> tuple[IssueId, ...]:
     """Return the items that ``item`` waits for. A pull request waits as long as its check does.
 
     The item itself is in the result if it has unresolved references or lost blockers.
@@ -95,16 +95,19 @@ def _list_blockers(item: IssueId, work: Work) -> tuple[IssueId, ...]:
         dependency.item for dependency in dependencies if work.is_blocked_by(item, dependency)
     }
     references = (
-        work.list_unresolved_merge_references(item)
+        work.list_unresolved_merge_blocker_references(item)
         if is_pull
-        else work.list_unresolved_references(item)
+        else work.list_unresolved_blocker_references(item)
     )
-    if not all(is_text_waived(item, reference.origin, work.state) for reference in references):
+    if not all(
+        are_unresolved_references_in_text_waived(item, reference.origin, work.state)
+        for reference in references
+    ):
         blockers.add(item)
     if (
-        work.has_unreachable_merge_blocker(item)
+        work.has_merge_blocker_in_unreachable_repo(item)
         if is_pull
-        else work.list_unreachable_blockers(item)
+        else work.list_blockers_in_unreachable_repos(item)
     ):
         blockers.add(item)
     return tuple(sorted(blockers))
@@ -150,7 +153,7 @@ def _describe_waiting(change: WaitSeen | WaitNoted) -> str:
     return "waits" if change.waits else "waits no longer"
 
 
-FOLD = Fold(WaitNoted, _store_blockers)
+FOLD = FactFold(WaitNoted, _store_blockers)
 MESSAGE_RENDERER = MessageRenderer(FreedNotice, _render_unblocked_notice)
 LOG_DESCRIPTIONS = (
     LogDescription(

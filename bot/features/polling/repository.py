@@ -29,7 +29,7 @@ from bot.record.payload import Received
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
-from bot.webhooks.translate import Malformed, Texts, Translated, translate
+from bot.webhooks.translate import Malformed, Texts, TranslatedDelivery, translate
 
 T = TypeVar("T")
 POLL_CAUSE_PREFIX = "poll:"
@@ -177,7 +177,7 @@ class RepositoryPoll:
             except Malformed as mistake:
                 context.warn(f"{cause} is left out: {mistake}")
                 continue
-            if isinstance(translation, Translated) and is_admitted(
+            if isinstance(translation, TranslatedDelivery) and is_admitted(
                 translation.inbound, context.state
             ):
                 inbound = translation.inbound

@@ -4,7 +4,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import RepoId
-from bot.work.changes import list_source_repositories
+from bot.work.changes import list_repositories_affecting_item_status
 from bot.work.ranking import find_open_items, group_by_status
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
@@ -28,6 +28,6 @@ def rank_repositories(state: State) -> dict[RepoId, int]:
     waiting.sort(key=lambda item: lacks_required_label(item, state))
     ranks: dict[RepoId, int] = {}
     for item in (*running, *waiting):
-        for repo in list_source_repositories(item, work):
+        for repo in list_repositories_affecting_item_status(item, work):
             ranks.setdefault(repo, len(ranks))
     return ranks

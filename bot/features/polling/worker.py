@@ -30,16 +30,16 @@ from bot.orchestrator.inputs.admission import (
     filter_ecosystem_installations,
     get_repository_selection,
 )
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.freshness import can_repo_change
 from bot.orchestrator.runtime.limits import PollingSettings
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport
 from bot.orchestrator.sync.survey import has_same_listed_fields
 from bot.record.inbound import RepositorySnapshot
-from bot.record.payload import Reconciled
+from bot.record.payload import WebhookDeliveriesReconciled
 from bot.record.policy import is_selected
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -64,7 +64,7 @@ class _PolledRepository:
     """The poller's bookkeeping for one repository."""
 
     poll: RepositoryPoll
-    wake: Signal
+    wake: WakeSignal
     """The signal that is set when the repository may be due earlier than it was."""
     turns: schedule.PollSchedule
     listed: PushedRepository | None = None
@@ -81,7 +81,7 @@ class _PolledRepository:
 class Poller(FeatureWorker):
     """The worker that polls all served repositories. It also implements ``ImportPacing``."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._repositories: dict[RepoId, _PolledRepository] = {}
         self._last_listing: object = None
@@ -91,9 +91,9 @@ class Poller(FeatureWorker):
         self._resume_from = Instant(0)
         self._counted_request_times: deque[Instant] = deque()
         self._running_poll_count = 0
-        self._waiting_polls: list[tuple[RepoId, Signal]] = []
+        self._waiting_polls: list[tuple[RepoId, WakeSignal]] = []
         self._ranks: dict[RepoId, int] = {}
-        self._relist_signal = Signal(context.scheduler)
+        self._relist_signal = WakeSignal(context.scheduler)
         self._ci_poll = CiResultPoll()
 
     @property
@@ -144,7 +144,7 @@ class Poller(FeatureWorker):
         if not context.history.find_entries_by_key(POLLING_BEGAN_KEY):
             scanned = SCANS.of(context.state) and not pace.is_beside_webhooks
             upto = context.now if scanned else context.state.reconciled
-            await context.propose(Reconciled(upto), POLLING_BEGAN_KEY)
+            await context.propose(WebhookDeliveriesReconciled(upto), POLLING_BEGAN_KEY)
         began = context.history.find_entries_by_key(POLLING_BEGAN_KEY)[0].entry.recorded_at
         began = min(began, context.now)
         self._polling_began_at = Instant(began - began % 1_000)  # GitHub's times are whole seconds
@@ -161,7 +161,9 @@ class Poller(FeatureWorker):
             )
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
         else:  # This entry tells `ecos doctor` that ecos last ran by polling.
-            await context.propose(Reconciled(context.state.reconciled), POLLING_PROGRESS_KEY)
+            await context.propose(
+                WebhookDeliveriesReconciled(context.state.reconciled), POLLING_PROGRESS_KEY
+            )
         for repo in sorted(self._list_served_repositories()):
             self._add_repository(repo, self._resume_from)
         context.contact.request_check = self._request_outage_check
@@ -275,7 +277,7 @@ class Poller(FeatureWorker):
         )
         turns = schedule.PollSchedule(self._pace.quiet, self._pace.quiet_others)
         served = self._repositories[repo] = _PolledRepository(
-            poll, Signal(self._context.scheduler), turns
+            poll, WakeSignal(self._context.scheduler), turns
         )
         self._context.scheduler.start(self._run_poll_loop(repo, served))
         return served
@@ -405,7 +407,7 @@ class Poller(FeatureWorker):
     async def _poll_in_turn(self, repo: RepoId, served: _PolledRepository) -> None:
         """Poll one repository once, after waiting until fewer than ``MAX_CONCURRENT_POLLS`` others are being read."""
         if self._running_poll_count >= MAX_CONCURRENT_POLLS:
-            turn = Signal(self._context.scheduler)
+            turn = WakeSignal(self._context.scheduler)
             self._waiting_polls.append((repo, turn))
             await turn.wait()
         else:
@@ -547,7 +549,7 @@ class Poller(FeatureWorker):
         )
         complete_until = min((poll.complete_until for poll in polls), default=Instant(0))
         if not self._pace.is_beside_webhooks and complete_until >= context.state.reconciled + HOUR:
-            await context.propose(Reconciled(complete_until), POLLING_PROGRESS_KEY)
+            await context.propose(WebhookDeliveriesReconciled(complete_until), POLLING_PROGRESS_KEY)
 
     def _is_request_budget_spent(self) -> bool:
         """Return whether polling has used its share of the rate limit within the last hour."""
@@ -585,7 +587,7 @@ class Poller(FeatureWorker):
     async def yield_to_other_work(self) -> None:
         """Return at once, since what a poll finds is as urgent as a webhook."""
 
-    async def run_all(self, *jobs: ImportJob) -> None:
+    async def run_import_jobs(self, *jobs: ImportJob) -> None:
         for job in jobs:
             await job()
 

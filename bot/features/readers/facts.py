@@ -7,7 +7,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import Inbound, RepositoryChanged
 from bot.record.kind import Fact, kind
 from bot.state import graph, keys
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, RepoId, UserId
 
@@ -42,5 +42,5 @@ def _describe_readers(fact: ReadersObserved, log: LogFormatter) -> str:
     return f"accounts that can read {log.format_repository(fact.repo)}: {len(fact.readers) or 'unknown'}"
 
 
-FOLD = Fold(ReadersObserved, _store_readers)
+FOLD = FactFold(ReadersObserved, _store_readers)
 DESCRIPTION = LogDescription(ReadersObserved, _describe_readers)

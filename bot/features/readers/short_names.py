@@ -12,7 +12,7 @@ from bot.orchestrator.inputs.texts_to_reread import (
     build_reread_from_entry,
 )
 from bot.record import codec
-from bot.record.inbound import TextDue
+from bot.record.inbound import TextRereadDue
 from bot.record.link import Origin
 from bot.record.payload import Decided
 from bot.state.model import State
@@ -45,7 +45,7 @@ def find_short_name_references(text: str, written_in: RepoId, state: State) -> s
 
 def find_revealed_texts(
     before: State, state: State, history: HistoryReader
-) -> Iterator[tuple[str, TextDue] | None]:
+) -> Iterator[tuple[str, TextRereadDue] | None]:
     """Yield the texts whose short names resolve in ``state`` and did not in ``before``, each with a cause for the log.
 
     It also yields ``None`` in between, at which the caller should let other tasks run.

@@ -11,9 +11,9 @@ from bot.features.readers.short_names import find_revealed_texts, is_policy_inhe
 from bot.frozen import dataclass
 from bot.github.limits import MINUTE
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Received
@@ -54,11 +54,11 @@ class ReaderWatcher(FeatureWorker):
     repository's list before each write there.
     """
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._fetch_times: dict[RepoId, _FetchTimes] = {}
-        self._wake = Signal(context.scheduler)
-        self._waiting_writes: list[tuple[set[RepoId], Signal]] = []
+        self._wake = WakeSignal(context.scheduler)
+        self._waiting_writes: list[tuple[set[RepoId], WakeSignal]] = []
         """The writes that wait for fresh lists of readers, each with its repositories and the signal that
         releases it.
         """
@@ -94,7 +94,7 @@ class ReaderWatcher(FeatureWorker):
     async def _await_fresh_readers(self, repos: Iterable[RepoId]) -> None:
         """Return once the readers of ``repos`` are up to date, or GitHub has failed to list them."""
         if followed := set(filter(self._needs_reader_list, repos)):
-            signal = Signal(self._context.scheduler)
+            signal = WakeSignal(self._context.scheduler)
             self._waiting_writes.append((followed, signal))
             self._wake.set()
             await signal.wait()

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.say.audience import get_other_end
-from bot.record.inbound import Inbound, WorkflowRan
+from bot.record.inbound import CiRunEnded, Inbound
 from bot.state import keys, repo_settings
 from bot.state.feature_tables.ci_runs import make_repository_item_id
 from bot.state.model import State
@@ -20,7 +20,7 @@ def shows_repository_of(item: IssueId, state: State, master: IssueId) -> bool:
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Yield the state keys of the master issues that may show a workflow run on a default branch."""
-    if isinstance(inbound, WorkflowRan) and inbound.run.on_default and inbound.source.repository:
+    if isinstance(inbound, CiRunEnded) and inbound.run.on_default and inbound.source.repository:
         repository = make_repository_item_id(inbound.source.repository.id)
         for master in repo_settings.find_master_issues(state):
             if shows_repository_of(repository, state, master):

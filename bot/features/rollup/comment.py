@@ -7,24 +7,26 @@ from bot.github.writes.classify import RetryLater
 from bot.github.writes.maintained_comment import update_maintained_comment
 from bot.github.writes.own_comments import Found
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period
-from bot.github.writes.task import Performed, Task, WriteResult
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.record.action import Aspect
 from bot.record.detail import Details
 
 ROLL_UP_ASPECT = Aspect("links")
 
 
-async def write_roll_up(task: Task) -> WriteResult:
+async def write_roll_up(task: WriteTask) -> WriteResult:
     """Bring the roll-up comment on GitHub up to date, and then pin it if that is wanted."""
     return await update_maintained_comment(task, _pin_after_write)
 
 
-async def _pin_after_write(task: Task, result: WriteResult, own_comments: Found) -> WriteResult:
+async def _pin_after_write(
+    task: WriteTask, result: WriteResult, own_comments: Found
+) -> WriteResult:
     """Pin the comment that was just written, and add the outcome of that to ``result``.
 
     If pinning must wait, the retry finds the comment before it writes.
     """
-    if not isinstance(result, Performed) or result.comment is None:
+    if not isinstance(result, WritePerformed) or result.comment is None:
         return result
     pinning = await pin_comment_if_needed(task, result.comment, own_comments)
     match pinning:

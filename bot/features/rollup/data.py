@@ -14,7 +14,7 @@ from bot.record.link import Link
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Instant, IssueId, Relation
-from bot.work.plan import compute_progress, find_remaining_items, list_open_tasks
+from bot.work.plan import compute_progress, find_remaining_items, list_unticked_tasks_by_plan
 from bot.work.ranking import group_by_status
 from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.references import get_text_edit_time
@@ -40,7 +40,7 @@ class PlanSummary:
         self._audience = audience
         work = audience.work
         self.progress = compute_progress(item, work)
-        self.open_tasks = list_open_tasks(item, work)
+        self.open_tasks = list_unticked_tasks_by_plan(item, work)
         by_status = group_by_status(find_remaining_items(item, work), work)
         blocked = [
             _build_blocked_item(blocked_item, audience)
@@ -97,14 +97,14 @@ class PlanSummary:
             "tasks": sum(map(len, self.open_tasks.values())),
             "dropped": self.progress.dropped,
             "criteria": len(self.progress.criteria),
-            "criteria_met": self.progress.criteria_met,
+            "criteria_met": self.progress.ticked_criteria_count,
         }
 
     def list_task_texts(self, audience: Audience) -> tuple[list[str], list[str]]:
         """Return the texts of the entries that stand for no item, as two lists: the ticked ones and the
         unticked ones.
         """
-        ticked = [task for task in self.progress.tasks if task.ticked]
+        ticked = [task for task in self.progress.tasks_without_issue if task.ticked]
         unticked = (
             audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items()
         )
@@ -208,7 +208,7 @@ def _build_blocked_item(item: IssueId, audience: Audience) -> Wait:
         max(links[blocker.link].began_at, audience.get_state_change_time(blocker.item))
         for blocker in blockers
     ]
-    unresolved = audience.work.list_unresolved_references(item)
+    unresolved = audience.work.list_unresolved_blocker_references(item)
     times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
     return Wait(

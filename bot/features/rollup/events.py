@@ -3,18 +3,23 @@
 from collections import Counter
 from collections.abc import Collection, Iterator
 
-from bot.state.events import Change, EventSource, Transition
+from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import compute_work_transition
-from bot.work.plan import PlanProgress, compute_progress, find_items_tied_to_pull, is_pull_request
+from bot.work.plan import (
+    PlanProgress,
+    compute_progress,
+    find_items_that_pull_solves_or_mentions,
+    is_pull_request,
+)
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 PLAN_PROGRESSED_EVENT = "plan.progressed"
 
 
-def _list_progress_changes(step: Transition) -> Iterator[Change]:
+def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
     """Yield a progress event for each plan and each repository whose counts in that plan changed.
 
     A reader gets the first of a plan's events that it may see.
@@ -38,9 +43,9 @@ def _list_progress_changes(step: Transition) -> Iterator[Change]:
             )
 
 
-def _find_affected_plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
+def _find_affected_plans(items: Collection[IssueId], work: WorkModel) -> list[IssueId]:
     """Return the master issues among ``items``, and those in which a pull request may now solve another piece."""
-    pulls = (item for item in items if find_items_tied_to_pull(item, work))
+    pulls = (item for item in items if find_items_that_pull_solves_or_mentions(item, work))
     candidates = {*items}.union(*map(work.find_containing_items, pulls))
     return (
         sorted(item for item in candidates & work.masters if item in work.state.items)
@@ -49,7 +54,7 @@ def _find_affected_plans(items: Collection[IssueId], work: Work) -> list[IssueId
     )
 
 
-def _count_pieces_by_repository(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
+def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> dict[str, Counter[RepoId]]:
     """Count the done pieces and all pieces of ``plan`` by repository.
 
     A piece that all readers see counts under its own repository, which may be hidden later. A repository that
@@ -57,7 +62,7 @@ def _count_pieces_by_repository(plan: IssueId, work: Work) -> dict[str, Counter[
     """
     state = work.state
     seen_progress = compute_progress(plan, work)
-    known_repos = {item.repo for item in work.consulted_items} & {*state.repositories}
+    known_repos = {item.repo for item in work.items_read_so_far} & {*state.repositories}
     other_repos = (state.repositories[repo].snapshot for repo in known_repos - {plan.repo})
     hidden_repos = {
         snapshot.id for snapshot in other_repos if snapshot.visibility is not Visibility.PUBLIC
@@ -67,7 +72,9 @@ def _count_pieces_by_repository(plan: IssueId, work: Work) -> dict[str, Counter[
         """Compute the progress as a reader who sees the public repositories, the plan's own, and ``extra_repos``."""
         return compute_progress(
             plan,
-            Work(state, (known_repos - hidden_repos).union(extra_repos, (plan.repo,)).__contains__),
+            WorkModel(
+                state, (known_repos - hidden_repos).union(extra_repos, (plan.repo,)).__contains__
+            ),
         )
 
     are_independent = not hidden_repos or _are_pieces_independent(plan, work)
@@ -85,7 +92,7 @@ def _count_pieces_by_repository(plan: IssueId, work: Work) -> dict[str, Counter[
     return {"done": done, "total": total}
 
 
-def _are_pieces_independent(plan: IssueId, work: Work) -> bool:
+def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:
     """Return whether each piece of ``plan`` depends on its own repository alone, so that one count serves all
     readers.
     """
@@ -93,13 +100,16 @@ def _are_pieces_independent(plan: IssueId, work: Work) -> bool:
         return False
     dropped_or_pulls = (
         item
-        for item in work.consulted_items
+        for item in work.items_read_so_far
         if work.get_final_status(item) is Status.DROPPED or is_pull_request(item, work)
     )
     return all(
         other.repo == item.repo
         for item in dropped_or_pulls
-        for other in (*work.get_neighbours(item).originals, *find_items_tied_to_pull(item, work))
+        for other in (
+            *work.get_neighbours(item).originals,
+            *find_items_that_pull_solves_or_mentions(item, work),
+        )
     )
 
 

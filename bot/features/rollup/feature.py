@@ -13,19 +13,24 @@ from bot.features.rollup.write_planning import (
     render_roll_up_preview,
 )
 from bot.github.writes.maintained_comment import settle_maintained_comment
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
-from bot.record.action import Refresh
+from bot.record.action import RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
 ROLLUP = Feature(
     write_kinds=(
         WriteKind(
-            action=Refresh,
+            action=RefreshItemAspect,
             aspect=ROLL_UP_ASPECT,
             target=make_item_target("links"),
-            urgency=Urgency.KEPT,
+            urgency=WritePriority.KEPT,
             late_duplicate=LateWriteHarm.TWIN,
             perform=write_roll_up,
             settle=settle_maintained_comment,

@@ -23,9 +23,13 @@ from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.work.endings import is_dropped
-from bot.work.plan import compute_progress, is_work_done, list_unfinished_entries
+from bot.work.plan import (
+    compute_progress,
+    is_plan_open_with_all_work_done,
+    list_entries_keeping_plan_open,
+)
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
-from bot.work.texts import render_reason, render_reasons, render_status, render_taken
+from bot.work.texts import render_reason, render_reasons, render_status, render_who_took_issue
 
 MAX_VISIBLE_ROWS = 10
 """The most rows of each list that are shown at once. The others are in a collapsed section."""
@@ -62,7 +66,9 @@ def render_roll_up(
     if data.is_empty:
         return proposal
     texts = TEXTS[audience.language]
-    ticked = audience.get_entry_texts(item, [task for task in data.progress.tasks if task.ticked])
+    ticked = audience.get_entry_texts(
+        item, [task for task in data.progress.tasks_without_issue if task.ticked]
+    )
     done = data.progress.done
     dropped = data.progress.dropped
     parts = (
@@ -127,8 +133,8 @@ def _render_heading(
 def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacros) -> str:
     """Render the status of the master issue itself: that it can be closed, what keeps it open, or what blocks it."""
     work = audience.work
-    if is_work_done(item, work):
-        entries = list_unfinished_entries(item, work)
+    if is_plan_open_with_all_work_done(item, work):
+        entries = list_entries_keeping_plan_open(item, work)
         if not entries:
             return texts.closable()
         rows = (
@@ -265,13 +271,13 @@ def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) ->
     """
     work = audience.work
     remarks = list[Markdown]()
-    if work.find_work_items(item) or item in work.masters:
+    if work.find_child_work_items(item) or item in work.masters:
         inner = compute_progress(item, work)
         remarks += [texts.inner(done=inner.done, total=inner.total)] if inner.total else []
     for reason in work.explain_status(item).reasons:
         if reason.taken is not None:
             remarks += (
-                render_taken(reason.taken, audience.language),
+                render_who_took_issue(reason.taken, audience.language),
                 *map(audience.render_item_link, reason.items),
             )
         elif reason.why is ReasonKind.OPEN_PULL:

@@ -12,17 +12,17 @@ from enum import StrEnum
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.github.objects import ObjectWithId, Shape, parse_shape
+from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, RetryLater, Success, send_and_classify
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, send_and_classify
 from bot.github.writes.own_comments import (
     FetchedComment,
     Found,
     build_comment_path,
     build_thread_path,
 )
-from bot.github.writes.task import Task
-from bot.record.detail import WriteDetail
+from bot.github.writes.task import WriteTask
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import kind
 from bot.vocabulary import CommentId
 
@@ -37,7 +37,7 @@ class PinEnd(StrEnum):
 
 
 @kind("pin-ended")
-class PinEnded(WriteDetail):
+class PinEnded(WriteOutcomeDetail):
     """The detail of a receipt that records the result of pinning. If a receipt lacks it, the pin is as before."""
 
     end: PinEnd
@@ -67,7 +67,7 @@ _PIN_UNCHANGED = PinOutcome()
 
 
 async def pin_comment_if_needed(
-    task: Task, comment: CommentId, own_comments: Found
+    task: WriteTask, comment: CommentId, own_comments: Found
 ) -> PinOutcome | RetryLater:
     """Pin the up-to-date ``comment``, if the task asks for that and no earlier result stands against it.
 
@@ -86,12 +86,12 @@ async def pin_comment_if_needed(
     return await _pin_unless_another_is_pinned(task, comment)
 
 
-def _replaces_pinned_comment(plan: PinPlan, task: Task, comment: CommentId) -> bool:
+def _replaces_pinned_comment(plan: PinPlan, task: WriteTask, comment: CommentId) -> bool:
     """Return whether ``comment`` replaced a pinned comment, and so must be pinned."""
     return plan.known is PinEnd.PINNED and comment != task.comment
 
 
-def _was_unpinned(task: Task, comments_before: Mapping[CommentId, FetchedComment]) -> bool:
+def _was_unpinned(task: WriteTask, comments_before: Mapping[CommentId, FetchedComment]) -> bool:
     """Return whether somebody unpinned the previous roll-up comment before it was deleted."""
     return (
         task.comment is not None
@@ -100,7 +100,9 @@ def _was_unpinned(task: Task, comments_before: Mapping[CommentId, FetchedComment
     )
 
 
-async def _pin_unless_another_is_pinned(task: Task, comment: CommentId) -> PinOutcome | RetryLater:
+async def _pin_unless_another_is_pinned(
+    task: WriteTask, comment: CommentId
+) -> PinOutcome | RetryLater:
     """Pin ``comment`` on GitHub, after checking that no other comment is pinned.
 
     GitHub pins only one comment of an issue, and ecos must not replace a person's pin.
@@ -108,21 +110,21 @@ async def _pin_unless_another_is_pinned(task: Task, comment: CommentId) -> PinOu
     response = await send_and_classify(
         task, Call(task.installation, "GET", build_thread_path(task)), _parse_pinned_comment_id
     )
-    if isinstance(response, Success) and response.body is not None and response.body != comment:
+    if isinstance(response, CallSuccess) and response.body is not None and response.body != comment:
         return PinOutcome(PinEnd.LEFT)
-    if isinstance(response, Success):
+    if isinstance(response, CallSuccess):
         path = f"{build_comment_path(task, comment)}/pin"
         response = await send_and_classify(task, Call(task.installation, "PUT", path))
     match response:
-        case Success():
+        case CallSuccess():
             return PinOutcome(PinEnd.PINNED)
-        case Denied(reason=reason):
+        case PermanentRefusal(reason=reason):
             return PinOutcome(PinEnd.REFUSED, f"the comment is not pinned: {reason}")
         case RetryLater():
             return response
 
 
-class _IssueWithPin(Shape):
+class _IssueWithPin(GitHubShape):
     pinned_comment: ObjectWithId | None = None
 
 

@@ -8,7 +8,7 @@ from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.action import Action, Refresh
+from bot.record.action import Action, RefreshItemAspect
 from bot.record.inbound import (
     CommentWritten,
     Inbound,
@@ -41,22 +41,22 @@ def list_roll_up_refreshes(
     masters = repo_settings.find_master_issues(after) if changes.again else frozenset()
     for item in changes.again:
         if item in masters or (item, ROLL_UP_ASPECT) in after.own:
-            yield Refresh(item, ROLL_UP_ASPECT)
+            yield RefreshItemAspect(item, ROLL_UP_ASPECT)
     for item in sorted(
         {*_find_affected_masters(inbound, before, changes)} | _find_affected_proposal_items(changes)
     ):
-        yield Refresh(item, ROLL_UP_ASPECT)
+        yield RefreshItemAspect(item, ROLL_UP_ASPECT)
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         yield from _refresh_leaking_roll_ups(after)
 
 
-def _refresh_leaking_roll_ups(state: State) -> Iterator[Refresh]:
+def _refresh_leaking_roll_ups(state: State) -> Iterator[RefreshItemAspect]:
     """Yield a refresh for each roll-up that names a repository which its readers may no longer know of."""
     for (item, aspect), own_comment in sorted(state.own.items(), key=itemgetter(0)):
         if aspect == ROLL_UP_ASPECT and not all(
             may_readers_know(state, repo, item.repo) for repo in own_comment.names
         ):
-            yield Refresh(item, aspect)
+            yield RefreshItemAspect(item, aspect)
 
 
 def _find_affected_masters(

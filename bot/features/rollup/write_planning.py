@@ -9,14 +9,14 @@ from bot.features.rollup.layout import render_roll_up
 from bot.features.rollup.pin import PinEnded, PinPlan
 from bot.features.rollup.texts import TEXTS
 from bot.github.writes.marker import hash_text
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.proposal import AdoptionScope, render_adoption_proposal
-from bot.record.action import Refresh
-from bot.record.inbound import SweepDue
+from bot.record.action import RefreshItemAspect
+from bot.record.inbound import ItemRefreshSweepDue
 from bot.state import imports, repo_settings
 from bot.state.backlog import format_import_name
 from bot.state.model import State
@@ -41,7 +41,9 @@ RollUpRenderer = Callable[[Instant | None], str | None]
 """A function that renders the text of a roll-up, dated with the given time or now."""
 
 
-def prepare_roll_up_task(task: Task, action: Refresh, audience: Audience) -> Task:
+def prepare_roll_up_task(
+    task: WriteTask, action: RefreshItemAspect, audience: Audience
+) -> WriteTask:
     """Return ``task`` completed with the text of the roll-up and with whether to pin it.
 
     The task's ``anew`` is set if the comment named something that is hidden today.
@@ -79,7 +81,7 @@ def _may_stay_in_edit_history(repo: RepoId, item: IssueId, audience: Audience) -
     return was_private and may_readers_know_if_reachable(state, repo, item.repo)
 
 
-def detect_outdated_roll_up(item: IssueId, audience: Audience) -> SweepDue | None:
+def detect_outdated_roll_up(item: IssueId, audience: Audience) -> ItemRefreshSweepDue | None:
     """Return the inbound that has the roll-up of ``item`` refreshed, if that comment is missing or out of date."""
     state = audience.state
     if (
@@ -88,11 +90,11 @@ def detect_outdated_roll_up(item: IssueId, audience: Audience) -> SweepDue | Non
     ):
         return None
     if (item, ROLL_UP_ASPECT) in state.own:
-        return None if _render_if_unchanged(item, state, render) else SweepDue((item,))
-    return SweepDue((item,)) if render(None) else None
+        return None if _render_if_unchanged(item, state, render) else ItemRefreshSweepDue((item,))
+    return ItemRefreshSweepDue((item,)) if render(None) else None
 
 
-def compute_earliest_write_time(action: Refresh, context: Context) -> Instant:
+def compute_earliest_write_time(action: RefreshItemAspect, context: WorkerContext) -> Instant:
     """Return the earliest time at which the roll-up may be written.
 
     A gap is left after the last write, so that further changes are written together.
@@ -113,7 +115,7 @@ def compute_earliest_write_time(action: Refresh, context: Context) -> Instant:
     return Instant(max(gap_ends, default=0))
 
 
-def _must_wait_for_import(item: IssueId, context: Context) -> bool:
+def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:
     """Return whether the proposal at ``item`` must wait for an import to end.
 
     GitHub emails only the first text of a comment, so that text should be complete. The proposal does not

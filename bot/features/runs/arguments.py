@@ -8,7 +8,7 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
@@ -58,7 +58,7 @@ LimitName = Literal[
 ]
 
 
-class Limits(Struct, frozen=True, forbid_unknown_fields=True):
+class ProfileLimits(Struct, frozen=True, forbid_unknown_fields=True):
     """The limits of a runner's profile. A limit that is ``None`` is not set."""
 
     slots: Annotated[int, Meta(ge=0, le=MAX_SLOTS)] | None = None
@@ -99,7 +99,7 @@ class UnapprovedText(Struct, frozen=True):
     """Identifies this version of the description, together with the issue's title."""
 
 
-class Candidate(Struct, frozen=True, kw_only=True):
+class InspectedIssue(Struct, frozen=True, kw_only=True):
     """An open issue, and what it lacks before an agent may take it."""
 
     item: str
@@ -110,12 +110,12 @@ class Candidate(Struct, frozen=True, kw_only=True):
     unapproved: UnapprovedText | None
 
 
-class Inspection(Struct, frozen=True):
+class InspectionResult(Struct, frozen=True):
     """The result of inspecting an issue or a plan before a run: the open issues, and what each of them lacks."""
 
     label: str | None
     """The label that the policy requires on issues for agents, if any."""
-    issues: tuple[Candidate, ...]
+    issues: tuple[InspectedIssue, ...]
 
 
 class Request(Arguments, frozen=True):
@@ -146,7 +146,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     slot: Annotated[int, Meta(ge=1, le=MAX_SLOTS)] = 1
     plan: Item | None = None
     skills: Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)] = ()
-    limits: Limits = Limits()
+    limits: ProfileLimits = ProfileLimits()
     """The limits of the profile's file, with the runner's ``slots``."""
     lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
     """The seconds without a heartbeat after which the claim expires."""
@@ -154,14 +154,14 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     issue: Item | None = None
     """The single issue that a person has named, in place of ``plan``."""
     can_join: bool = False
-    """Whether the runner understands ``Job.joint``. An older bot refuses this field: see
+    """Whether the runner understands ``RunnerJob.joint``. An older bot refuses this field: see
     ``NextResult.takes_can_join``.
     """
     together: bool | None = None
     """Only for a preview: assume that the operator has made this choice about a joint run of ``plan``."""
 
 
-class Joint(Struct, frozen=True, kw_only=True):
+class JointBranchTarget(Struct, frozen=True, kw_only=True):
     """Says that the issue's commit is added to the shared branch that its plan has in this repository."""
 
     branch: str
@@ -174,7 +174,7 @@ class Joint(Struct, frozen=True, kw_only=True):
     """The number of the shared pull request that is open as far as the bot has read, if there is one."""
 
 
-class Job(Struct, frozen=True, kw_only=True):
+class RunnerJob(Struct, frozen=True, kw_only=True):
     """One attempt at an issue, which the bot hands to a runner."""
 
     item: str
@@ -219,7 +219,7 @@ class Job(Struct, frozen=True, kw_only=True):
 
     An older bot sends none, and refuses a heartbeat that has one.
     """
-    joint: Joint | None = None
+    joint: JointBranchTarget | None = None
     takes_delivery: bool = False
     """Whether the bot accepts ``End.delivered``. An older bot refuses an ``End`` that has it."""
 
@@ -239,7 +239,7 @@ class NextResult(Struct, frozen=True, kw_only=True):
 
     slots: int
     """The number of slots that the runner should have now."""
-    job: Job | None = None
+    job: RunnerJob | None = None
     reason: str = ""
     """If there is no ``job``, a keyword that says why."""
     message: str = ""
@@ -250,10 +250,10 @@ class NextResult(Struct, frozen=True, kw_only=True):
     takes_can_join: bool = False
 
 
-class Preview(Struct, frozen=True):
+class DryRunResult(Struct, frozen=True):
     """The result of a dry run: the jobs that would start, one for each slot."""
 
-    jobs: tuple[Job, ...]
+    jobs: tuple[RunnerJob, ...]
     message: str = ""
     """The reason why there are no more jobs."""
     contexts: tuple[JsonObject, ...] = ()
@@ -287,7 +287,7 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     """The bot's answer to a runner's heartbeat. The time and money that are left may grow or shrink between answers."""
 
     slots: int | None = None
-    stop: AttemptEnding | None = None
+    stop: AgentAttemptEnding | None = None
     """If set, the runner must end the agent, push nothing, and report this ending."""
     message: str = ""
     seconds_left: float | None = None
@@ -299,7 +299,7 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     """
 
 
-class Delivered(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class PushedWork(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """What an attempt has pushed, with the agent's ``summary`` and the ``tests`` that passed. Secrets are
     masked in it.
     """
@@ -321,7 +321,7 @@ class End(Arguments, frozen=True, omit_defaults=True):
 
     profile: ProfileName
     token: int
-    ending: AttemptEnding
+    ending: AgentAttemptEnding
     seconds: Seconds = 0
     dollars: Amount | None = None
     pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
@@ -330,7 +330,7 @@ class End(Arguments, frozen=True, omit_defaults=True):
     """Whether the agent did not finish the work that was pushed. Such a push answers no request for changes."""
     give_back: Annotated[tuple[int, ...], Meta(max_length=MAX_ATTEMPTS_GIVEN_BACK)] = ()
     """With the ending ``agent-failed``, the tokens of the earlier attempts that failed in the same way."""
-    delivered: Delivered | None = None
+    delivered: PushedWork | None = None
 
 
 class ListSiblings(Arguments, frozen=True):
@@ -346,7 +346,7 @@ class ListSiblings(Arguments, frozen=True):
     """The siblings that the profile names."""
 
 
-class Sibling(Struct, frozen=True):
+class SiblingRepository(Struct, frozen=True):
     """Another repository whose code the tests of an issue's work may use."""
 
     repository: str
@@ -356,10 +356,10 @@ class Sibling(Struct, frozen=True):
     """The plan's branch in that repository, or empty for the default branch."""
 
 
-class Siblings(Struct, frozen=True):
+class SiblingRepositories(Struct, frozen=True):
     """The bot's answer about which other repositories the tests of an issue's work may use."""
 
-    allowed: tuple[Sibling, ...] = ()
+    allowed: tuple[SiblingRepository, ...] = ()
     withheld: tuple[str, ...] = ()
     """The repositories that are unknown, or whose code the readers of the work may not see."""
 
@@ -399,7 +399,7 @@ class RunRow(Struct, frozen=True, kw_only=True):
     turns: int
     seconds: float
     dollars: float
-    ending: AttemptEnding | None
+    ending: AgentAttemptEnding | None
     """How the last attempt ended, as the nearest value that every released runner can read."""
     needs: str | None
     """The reason why the run waits for a person, if it does."""
@@ -412,7 +412,7 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The entry for one runner profile in the list of runs, with its limits and what it has used today."""
 
     name: str
-    limits: Limits
+    limits: ProfileLimits
     """The limits that are in force."""
     running: int
     paused: str | None
@@ -426,7 +426,7 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The money used today (UTC)."""
 
 
-class Listing(Struct, frozen=True):
+class RunListing(Struct, frozen=True):
     """The list of runner profiles and agent runs."""
 
     profiles: tuple[ProfileRow, ...]
@@ -440,6 +440,6 @@ class Set(Arguments, frozen=True):
     """``limits`` override those of the profile's file, until ``unset`` names them. A pause stops running agents."""
 
     profile: ProfileName
-    limits: Limits = Limits()
+    limits: ProfileLimits = ProfileLimits()
     unset: tuple[LimitName, ...] = ()
     paused: bool | None = None

@@ -10,7 +10,7 @@ from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.claims.facts import ClaimEnded, End
-from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.messages import WorkRefusalReason, WorkRefused
 from bot.features.runs.facts import RunHeld
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
@@ -31,16 +31,16 @@ from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import find_first_member
 from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import IssueId, Permission
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 
 @dataclass(frozen=True, slots=True)
 class Stop(Command):
     """The command ``/ecos stop``, which ends a runner's work on an issue."""
 
-    target: Mention | None = None
+    target: ItemMention | None = None
 
 
 @kind("run-stopped")
@@ -82,8 +82,8 @@ def _handle_stop(command: Stop, speaker: Speaker, situation: Situation) -> Comma
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
     item = _resolve_issue_to_stop(item, state)
-    if not is_workable(item, state):
-        return CommandAnswer(WorkRefused(item, Reason.NO_WORK))
+    if not is_open_issue_in_served_repo(item, state):
+        return CommandAnswer(WorkRefused(item, WorkRefusalReason.NO_WORK))
     ended = (ClaimEnded(item, End.REMOVED),) if is_claimed_by_runner(item, state) else ()
     return CommandAnswer(RunStopped(item), (*ended, RunHeld(item, InterventionReason.STOPPED)))
 

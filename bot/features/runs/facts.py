@@ -2,7 +2,7 @@
 
 from bot.features.runs.fault_backoff import apply_base_result, update_backoffs, update_pause
 from bot.frozen import replace
-from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
@@ -11,7 +11,7 @@ from bot.state.feature_tables.attempts import (
     PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
     AgentAttempt,
-    Booking,
+    AttemptBooking,
     InterventionReason,
     LimitSettings,
     ProfilePause,
@@ -22,10 +22,10 @@ from bot.state.feature_tables.attempts import (
     get_profile_account,
     get_usage_today,
 )
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 
@@ -35,7 +35,7 @@ class StartCalled(FeatureInbound):
     """A runner asks to start an attempt at the issue ``item`` in one of its slots."""
 
     item: IssueId
-    by: Holder
+    by: ClaimHolder
     """The slot that asks, as an instance of the profile's agent."""
     runner: str
     declared: LimitSettings
@@ -84,7 +84,7 @@ class EndCalled(FeatureInbound):
     item: IssueId
     profile: str
     token: Index
-    ending: AttemptEnding
+    ending: AgentAttemptEnding
     time: int = 0
     cost: int | None = None
     pull: IssueId | None = None
@@ -108,7 +108,7 @@ class BaseCalled(FeatureInbound):
     profile: str
     runner: str
     repo: RepoId
-    failure: AttemptEnding | None
+    failure: AgentAttemptEnding | None
     """How the base branch failed, or None if it passed."""
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
@@ -132,7 +132,7 @@ class AttemptBegun(Fact):
 
     item: IssueId
     attempt: AgentAttempt
-    booking: Booking
+    booking: AttemptBooking
     plan: IssueId | None = None
     """The plan that the runner works on."""
     skills: tuple[str, ...] = ()
@@ -145,17 +145,19 @@ class AttemptReported(Fact):
 
     item: IssueId
     profile: str
-    booking: Booking
+    booking: AttemptBooking
 
 
 @kind("attempt-ended")
 class AttemptEnded(Fact):
-    """An attempt has ended. ``time``, ``cost``, ``estimated`` and ``broke_off`` mean the same as in ``Attempt``."""
+    """An attempt has ended. ``time``, ``cost``, ``estimated`` and ``broke_off`` mean the same as in
+    ``AgentAttempt``.
+    """
 
     item: IssueId
     profile: str
     token: Index
-    ending: AttemptEnding
+    ending: AgentAttemptEnding
     time: int
     cost: int | None
     estimated: bool = False
@@ -194,7 +196,7 @@ class BaseTried(Fact):
     profile: str
     runner: str
     repo: RepoId
-    failure: AttemptEnding | None
+    failure: AgentAttemptEnding | None
 
 
 @kind("run-held")
@@ -264,7 +266,7 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
     counts_today = (
-        fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AttemptEnding.AGENT_FAILED
+        fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
     )
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
     is_new_pull = fact.pull and run and run.pull != fact.pull
@@ -348,7 +350,7 @@ def _fold_attempt_given_back(
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
         return
-    new_attempt = replace(old_attempt, ending=AttemptEnding.AGENT_FAILED, broke_off=False)
+    new_attempt = replace(old_attempt, ending=AgentAttemptEnding.AGENT_FAILED, broke_off=False)
     run = replace(
         run,
         attempts=tuple(
@@ -385,12 +387,12 @@ def _fold_limits_chosen(branch: State, fact: LimitsChosen, index: Index, now: In
 
 
 FOLDS = (
-    Fold(AttemptBegun, _fold_attempt_begun),
-    Fold(AttemptReported, _fold_attempt_reported),
-    Fold(AttemptEnded, _fold_attempt_ended),
-    Fold(AttemptCharged, _fold_attempt_charged),
-    Fold(AttemptGivenBack, _fold_attempt_given_back),
-    Fold(BaseTried, _fold_base_tried),
-    Fold(RunHeld, _fold_run_held),
-    Fold(LimitsChosen, _fold_limits_chosen),
+    FactFold(AttemptBegun, _fold_attempt_begun),
+    FactFold(AttemptReported, _fold_attempt_reported),
+    FactFold(AttemptEnded, _fold_attempt_ended),
+    FactFold(AttemptCharged, _fold_attempt_charged),
+    FactFold(AttemptGivenBack, _fold_attempt_given_back),
+    FactFold(BaseTried, _fold_base_tried),
+    FactFold(RunHeld, _fold_run_held),
+    FactFold(LimitsChosen, _fold_limits_chosen),
 )

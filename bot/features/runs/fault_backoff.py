@@ -5,8 +5,13 @@ This module does no IO.
 
 from bot.backoff import compute_backoff
 from bot.frozen import replace
-from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AttemptEnding
-from bot.state.feature_tables.attempts import Booking, ProfileAccount, ProfilePause, RunnerBackoff
+from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AgentAttemptEnding
+from bot.state.feature_tables.attempts import (
+    AttemptBooking,
+    ProfileAccount,
+    ProfilePause,
+    RunnerBackoff,
+)
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 INITIAL_BACKOFF = Duration(60_000)
@@ -15,12 +20,16 @@ MAX_BACKOFFS_PER_PROFILE = 200
 _WORKING_AGENT_ENDINGS = frozenset(
     {
         *(
-            AttemptEnding.PULL_REQUEST,
-            AttemptEnding.TESTS_FAILED,
-            AttemptEnding.BASE_FAILED,
-            AttemptEnding.REFUSED,
+            AgentAttemptEnding.PULL_REQUEST,
+            AgentAttemptEnding.TESTS_FAILED,
+            AgentAttemptEnding.BASE_FAILED,
+            AgentAttemptEnding.REFUSED,
         ),
-        *(AttemptEnding.WORKFLOW_FILES, AttemptEnding.FOREIGN_COMMITS, AttemptEnding.ASKED),
+        *(
+            AgentAttemptEnding.WORKFLOW_FILES,
+            AgentAttemptEnding.FOREIGN_COMMITS,
+            AgentAttemptEnding.ASKED,
+        ),
     }
 )
 """The endings of an attempt that show that the agent works again, so that the fault of its profile is over."""
@@ -32,7 +41,7 @@ def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
 
 
 def update_pause(
-    pause: ProfilePause | None, item: IssueId, ending: AttemptEnding, now: Instant
+    pause: ProfilePause | None, item: IssueId, ending: AgentAttemptEnding, now: Instant
 ) -> ProfilePause | None:
     """Return the profile's pause after an attempt at ``item`` has ended."""
     if pause == ProfilePause():  # Only a person can change a pause that a person has set.
@@ -47,17 +56,17 @@ def update_pause(
         faults -= 1  # A second issue only confirms the fault.
     until = (
         Instant(now + MAX_BACKOFF)
-        if ending is AttemptEnding.QUOTA
+        if ending is AgentAttemptEnding.QUOTA
         else compute_next_try(faults, now)
     )
-    affects_only_this_issue = ending is AttemptEnding.AGENT_FAILED and (
+    affects_only_this_issue = ending is AgentAttemptEnding.AGENT_FAILED and (
         pause is None or pause.only == item
     )
     return ProfilePause(ending, until, faults + 1, only=item if affects_only_this_issue else None)
 
 
 def update_backoffs(
-    account: ProfileAccount, booking: Booking, ending: AttemptEnding, now: Instant
+    account: ProfileAccount, booking: AttemptBooking, ending: AgentAttemptEnding, now: Instant
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after the attempt of ``booking`` has ended."""
     own_backoffs = [
@@ -72,7 +81,7 @@ def update_backoffs(
     if ending not in MACHINE_FAULTS:
         return other_backoffs
     faults = max((backoff.faults for backoff in own_backoffs), default=0)
-    repo = None if ending is AttemptEnding.NO_PROGRAM else booking.item.repo
+    repo = None if ending is AgentAttemptEnding.NO_PROGRAM else booking.item.repo
     since = min(
         (backoff.since for backoff in own_backoffs if backoff.cause in BASE_FAULTS), default=now
     )
@@ -88,7 +97,11 @@ def update_backoffs(
 
 
 def apply_base_result(
-    account: ProfileAccount, runner: str, repo: RepoId, failure: AttemptEnding | None, now: Instant
+    account: ProfileAccount,
+    runner: str,
+    repo: RepoId,
+    failure: AgentAttemptEnding | None,
+    now: Instant,
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after ``runner`` has tried the base of ``repo`` again."""
     backoffs = []

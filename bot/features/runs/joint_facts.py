@@ -13,7 +13,7 @@ from bot.state.feature_tables.joint_runs import (
     JointRun,
     JointRunMember,
 )
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -103,11 +103,11 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
 
 
 FOLDS = (
-    Fold(TogetherChosen, _fold_together_chosen),
-    Fold(MemberBegun, _fold_member_begun),
-    Fold(MemberChanged, _fold_member_changed),
-    Fold(MemberLeft, _fold_member_left),
-    Fold(WorkDelivered, _fold_work_delivered),
+    FactFold(TogetherChosen, _fold_together_chosen),
+    FactFold(MemberBegun, _fold_member_begun),
+    FactFold(MemberChanged, _fold_member_changed),
+    FactFold(MemberLeft, _fold_member_left),
+    FactFold(WorkDelivered, _fold_work_delivered),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(

@@ -21,7 +21,7 @@ from bot.features.runs.joint_facts import (
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
 from bot.state.feature_tables.joint_runs import (
@@ -34,7 +34,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
     list_run_members,
 )
-from bot.state.feature_tables.repairs import Flaw, Request, get_repair_state
+from bot.state.feature_tables.repairs import RepairReason, Request, get_repair_state
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.work.graph import find_reachable
@@ -43,7 +43,7 @@ from bot.work.joint import (
     list_unmerged_prerequisites,
     map_issues_to_joint_plans,
 )
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 
 class Wait(StrEnum):
@@ -60,7 +60,7 @@ def decide_together(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, TogetherCalled):
         return EMPTY_DECISION
     fact = TogetherChosen(inbound.item, inbound.by, inbound.together)
-    return Decision((fact, OperatorAnswered(())))
+    return Decision((fact, TerminalCommandAnswered(())))
 
 
 def find_joint_wait_reason(
@@ -81,7 +81,7 @@ def find_joint_wait_reason(
     return None
 
 
-def map_issues_waiting_for_next_round(work: Work) -> dict[IssueId, IssueId]:
+def map_issues_waiting_for_next_round(work: WorkModel) -> dict[IssueId, IssueId]:
     """Return the issues that wait only for the next round of their joint run, each mapped to its plan."""
     return {
         issue: plan
@@ -263,7 +263,7 @@ def _replace_closed_dependencies(
 
 def _build_retest_request(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
     """Return the fact that asks to test ``pull`` again because a dependency has changed."""
-    request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
+    request = Request(f"{RepairReason.DEPENDENCY_CHANGED}:{call.token}", now)
     repair = get_repair_state(pull, state)
     other_requests = (other for other in repair.requests if other.flaw is not request.flaw)
     return RepairNoted(pull, replace(repair, requests=(*other_requests, request)))

@@ -13,7 +13,7 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MAX_REPAIR_TURNS,
     PROFILE_ACCOUNTS,
-    Booking,
+    AttemptBooking,
     InterventionReason,
     LimitSettings,
     ProfileAccount,
@@ -23,7 +23,7 @@ from bot.state.feature_tables.attempts import (
     get_profile_account,
     get_usage_today,
 )
-from bot.state.feature_tables.repairs import Flaw, find_pull_to_repair, list_repair_causes
+from bot.state.feature_tables.repairs import RepairReason, find_pull_to_repair, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
@@ -140,7 +140,7 @@ class ProfileBudget:
             (attempt.began for attempt in attempts if attempt.ending in BASE_FAULTS), default=0
         )
         return any(
-            cause.flaw is Flaw.ASKED and cause.at > last_base_failure
+            cause.flaw is RepairReason.ASKED and cause.at > last_base_failure
             for cause in list_repair_causes(pull, self.state)
         )
 
@@ -184,7 +184,7 @@ class ProfileBudget:
         )
 
     def compute_allowance(
-        self, run: Run, own_booking: Booking | None = None
+        self, run: Run, own_booking: AttemptBooking | None = None
     ) -> tuple[int | None, int | None]:
         """Return the maximum time and the maximum cost of an attempt of ``run``. Each is None if it has no limit.
 
@@ -194,7 +194,7 @@ class ProfileBudget:
         return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
 
     def _compute_allowance_for_limit(
-        self, limit_name: str, used: int, own_booking: Booking | None
+        self, limit_name: str, used: int, own_booking: AttemptBooking | None
     ) -> int | None:
         """Return how much of the limit ``minutes`` or ``dollars`` an attempt may use, or None if there is no limit.
 
@@ -229,7 +229,9 @@ class ProfileBudget:
         )
         return self.limits.get(limit_name, share_per_slot)
 
-    def _compute_remaining_today(self, limit_name: str, own_booking: Booking | None) -> int | None:
+    def _compute_remaining_today(
+        self, limit_name: str, own_booking: AttemptBooking | None
+    ) -> int | None:
         """Return what is left of the daily limit after today's use and the reservations of other running attempts.
 
         The result is None if there is no such daily limit.
@@ -263,7 +265,7 @@ class ProfileBudget:
         return None
 
 
-def _compute_reserved_cost(booking: Booking) -> int:
+def _compute_reserved_cost(booking: AttemptBooking) -> int:
     """Return the cost that a running attempt reserves of its profile's daily limit."""
     if booking.cost is None:
         return booking.largest_allowance or 0
@@ -307,7 +309,7 @@ def _list_base_failures(repo: RepoId, state: State) -> list[RunnerBackoff]:
     ]
 
 
-def list_running_bookings(state: State) -> list[Booking]:
+def list_running_bookings(state: State) -> list[AttemptBooking]:
     """Return the running attempts of all profiles."""
     return [
         booking for account in PROFILE_ACCOUNTS.of(state).values() for booking in account.running

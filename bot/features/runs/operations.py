@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.operation import Effect, HandlerParts, Operation, Right
+from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
 
 if TYPE_CHECKING:
@@ -15,9 +15,9 @@ def _get_run_service(parts: HandlerParts) -> "RunService":
     return parts[RunService]
 
 
-READS = Effect.READS
-IDEMPOTENT = Effect.IDEMPOTENT
-RUNNER = Right.RUNNER
+READS = OperationEffect.READS
+IDEMPOTENT = OperationEffect.IDEMPOTENT
+RUNNER = CallerRight.RUNNER
 
 ENROLL = Operation(
     "runs.enroll", types.Enroll, str, lambda bot: _get_run_service(bot).enroll_profile, IDEMPOTENT
@@ -34,7 +34,7 @@ IS_PLAN = Operation(
 INSPECT = Operation(
     "runs.inspect",
     types.Inspect,
-    types.Inspection,
+    types.InspectionResult,
     lambda bot: _get_run_service(bot).inspect_issues,
     READS,
     slow=True,
@@ -60,7 +60,7 @@ NEXT = Operation(
 PREVIEW = Operation(
     name="runs.preview",
     params=types.Next,
-    result=types.Preview,
+    result=types.DryRunResult,
     handler=lambda bot: _get_run_service(bot).preview_jobs,
     effect=READS,
     right=RUNNER,
@@ -93,7 +93,7 @@ BASE = Operation(
 SIBLINGS = Operation(
     name="runs.siblings",
     params=types.ListSiblings,
-    result=types.Siblings,
+    result=types.SiblingRepositories,
     handler=lambda bot: _get_run_service(bot).list_sibling_repositories,
     effect=READS,
     right=RUNNER,
@@ -101,7 +101,7 @@ SIBLINGS = Operation(
 LIST = Operation(
     name="runs.list",
     params=types.List,
-    result=types.Listing,
+    result=types.RunListing,
     handler=lambda bot: _get_run_service(bot).list_runs,
     effect=READS,
     right=RUNNER,

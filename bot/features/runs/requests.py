@@ -5,22 +5,22 @@ The request itself starts nothing: a runner takes the issue later. This module d
 
 from collections.abc import Iterator
 
-from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.messages import WorkRefusalReason, WorkRefused
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.approvals import Approval, TextApproved
+from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, TextId
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,16 +55,18 @@ def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     item = inbound.item
     state = situation.known
-    if not is_workable(item, state):
-        return Decision((OperatorAnswered((WorkRefused(item, Reason.NO_WORK),)),))
-    facts: tuple[Fact, ...] = (RunRequested(item, inbound.request), OperatorAnswered(()))
+    if not is_open_issue_in_served_repo(item, state):
+        return Decision((TerminalCommandAnswered((WorkRefused(item, WorkRefusalReason.NO_WORK),)),))
+    facts: tuple[Fact, ...] = (RunRequested(item, inbound.request), TerminalCommandAnswered(()))
     if inbound.approved is None:
         return Decision(facts)
     issue = state.items[item]
     if inbound.approved != ShownText(issue.title, issue.body):
-        return Decision((OperatorAnswered((WorkRefused(item, Reason.NOT_READY),)),))
+        return Decision(
+            (TerminalCommandAnswered((WorkRefused(item, WorkRefusalReason.NOT_READY),)),)
+        )
     # The approval has the time of the text, so that an edit that ecos has not read yet withdraws it.
-    approval = Approval(inbound.request.by, issue.updated_at)
+    approval = AgentWorkApproval(inbound.request.by, issue.updated_at)
     return Decision((TextApproved(item, approval), *facts))
 
 
@@ -79,7 +81,7 @@ def _fold_run_requested(branch: State, fact: RunRequested, index: Index, now: In
 
 
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLD = Fold(RunRequested, _fold_run_requested)
+FOLD = FactFold(RunRequested, _fold_run_requested)
 LOG_DESCRIPTIONS = (
     LogDescription(
         RunCalled,

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, End
 from bot.features.claims.hold_facts import QuestionAsked, QuestionPosted
-from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.counting import count_failed_repairs
@@ -39,14 +39,14 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
-from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
-from bot.record.fact import Fact, OperatorAnswered
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     PROFILES_PLACEHOLDER_ITEM,
     AgentAttempt,
-    Booking,
+    AttemptBooking,
     InterventionReason,
     ProfilePause,
     Run,
@@ -55,10 +55,10 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
     pick_larger_cost,
 )
-from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, find_closing_items
+from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import (
-    Flaw,
+    RepairReason,
     get_repair_state,
     is_open_same_repo_pull,
     list_flaw_names,
@@ -71,15 +71,15 @@ from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
 MAX_HEARTBEAT_INTERVAL = Duration(60_000)
 """The longest interval between two heartbeats of an attempt in the log."""
 _NEED_BY_ENDING = {
-    AttemptEnding.WORKFLOW_FILES: InterventionReason.WORKFLOW_FILES,
-    AttemptEnding.FOREIGN_COMMITS: InterventionReason.FOREIGN_COMMITS,
+    AgentAttemptEnding.WORKFLOW_FILES: InterventionReason.WORKFLOW_FILES,
+    AgentAttemptEnding.FOREIGN_COMMITS: InterventionReason.FOREIGN_COMMITS,
 }
 """The endings of an attempt that always need a person, each with the reason that is recorded."""
 _POSSIBLE_OUTAGE_ENDINGS = (
-    AttemptEnding.NO_CHANGE,
-    AttemptEnding.CRASHED,
-    AttemptEnding.SILENT,
-    AttemptEnding.TESTS_FAILED,
+    AgentAttemptEnding.NO_CHANGE,
+    AgentAttemptEnding.CRASHED,
+    AgentAttemptEnding.SILENT,
+    AgentAttemptEnding.TESTS_FAILED,
 )
 """The endings that an attempt can have when its agent could not work at all.
 
@@ -109,16 +109,16 @@ def decide_runner_call(inbound: Inbound, situation: Situation) -> Decision:
             decision = Decision(decide_limits_change(inbound, state, now))
         case _:
             return EMPTY_DECISION
-    return decision + Decision((OperatorAnswered(()),))
+    return decision + Decision((TerminalCommandAnswered(()),))
 
 
-def find_booking_claim(booking: Booking, state: State) -> Claim | None:
+def find_booking_claim(booking: AttemptBooking, state: State) -> Claim | None:
     """Return the claim that belongs to a running attempt, or None if that claim has ended or been replaced."""
     claim = CLAIMS.of(state).get(booking.item)
     return claim if claim and claim.token == booking.token else None
 
 
-def compute_heartbeat_interval(booking: Booking) -> Duration:
+def compute_heartbeat_interval(booking: AttemptBooking) -> Duration:
     """Return the time after which the next heartbeat of a running attempt must be written to the log."""
     return Duration(min(MAX_HEARTBEAT_INTERVAL, booking.lasting // 5))
 
@@ -148,7 +148,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
         item.repo, None if is_repair or shares_pull else call.closed
     ):
         return EMPTY_DECISION
-    claim_call = WorkCalled(item, Verb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
+    claim_call = WorkCalled(item, WorkCallVerb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claim_facts := evaluate_work_call(claim_call, state, now), WorkRefused):
         return EMPTY_DECISION
     run = prepare_run(item, call.pull, state, now)
@@ -165,7 +165,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
         began=now,
         repairs=repair_reasons,
     )
-    booking = Booking(
+    booking = AttemptBooking(
         item=item,
         token=Index(0),
         runner=call.runner,
@@ -219,7 +219,7 @@ def _adapt_repair_fact_to_runner(fact: Fact, run: Run, state: State) -> Fact:
 
 
 def _decide_question(
-    call: StartCalled | EndCalled, need: InterventionReason, by: Holder, item: IssueId
+    call: StartCalled | EndCalled, need: InterventionReason, by: ClaimHolder, item: IssueId
 ) -> Decision:
     """Return the decision that holds the agent run of ``item`` and posts the call's question to a person.
 
@@ -231,7 +231,9 @@ def _decide_question(
     return Decision(facts, (Reply(item, (QuestionPosted(by, call.question),)),))
 
 
-def apply_heartbeat(call: BeatCalled, booking: Booking, state: State, now: Instant) -> Booking:
+def apply_heartbeat(
+    call: BeatCalled, booking: AttemptBooking, state: State, now: Instant
+) -> AttemptBooking:
     """Return ``booking`` updated with the heartbeat's time and cost, and with what the limits allow now.
 
     The time and the cost never shrink.
@@ -260,7 +262,7 @@ def _decide_heartbeat(call: BeatCalled, state: State, now: Instant) -> tuple[Fac
     return ClaimRenewed(booking.item), AttemptReported(booking.item, call.profile, new_booking)
 
 
-def estimate_time_of_lost_attempt(booking: Booking, now: Instant) -> int:
+def estimate_time_of_lost_attempt(booking: AttemptBooking, now: Instant) -> int:
     """Return the longest time, in milliseconds, that the agent of a killed runner can have worked on the attempt."""
     if not booking.time:
         return 0
@@ -268,7 +270,7 @@ def estimate_time_of_lost_attempt(booking: Booking, now: Instant) -> int:
     return time if booking.most_time is None else max(booking.time, min(time, booking.most_time))
 
 
-def build_attempt_ended(call: EndCalled, booking: Booking) -> AttemptEnded:
+def build_attempt_ended(call: EndCalled, booking: AttemptBooking) -> AttemptEnded:
     """Return the fact that ends an attempt, with the time and cost to charge for it.
 
     An agent that ran but reported no cost is charged its largest allowance, unless it was not signed in or
@@ -276,7 +278,7 @@ def build_attempt_ended(call: EndCalled, booking: Booking) -> AttemptEnded:
     """
     time = max(call.time, booking.time)
     cost = pick_larger_cost(call.cost, booking.cost)
-    was_refused_by_provider = call.ending in (AttemptEnding.SIGN_IN, AttemptEnding.QUOTA)
+    was_refused_by_provider = call.ending in (AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA)
     estimated = (
         cost is None
         and time > 0
@@ -284,7 +286,7 @@ def build_attempt_ended(call: EndCalled, booking: Booking) -> AttemptEnded:
         and booking.largest_allowance is not None
     )
     cost = booking.largest_allowance if estimated else cost
-    pull = call.pull if call.ending is AttemptEnding.PULL_REQUEST else None
+    pull = call.pull if call.ending is AgentAttemptEnding.PULL_REQUEST else None
     broke_off = call.broke_off and pull is not None
     return AttemptEnded(
         item=booking.item,
@@ -313,13 +315,13 @@ def decide_late_charge(call: EndCalled, state: State) -> tuple[Fact, ...]:
 
 
 def find_need_after_attempt(
-    ended: AttemptEnded, booking: Booking, state: State, now: Instant
+    ended: AttemptEnded, booking: AttemptBooking, state: State, now: Instant
 ) -> InterventionReason | None:
     """Return why the agent run needs a person once this attempt has ended, or None if it does not."""
     run = AGENT_RUNS.of(state).get(ended.item)
     if run is None or find_booking_claim(booking, state) is None:
         return None
-    if ended.ending in (AttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS, *INTERRUPTIONS):
+    if ended.ending in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS, *INTERRUPTIONS):
         return None
     budget = build_budget(ended.profile, state, now, booking.declared)
     run = apply_attempt_end(run, ended, booking.turn, now)
@@ -347,14 +349,14 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     return claim_decision + Decision(membership_facts)
 
 
-def _is_retest_attempt(booking: Booking, profile: str, state: State) -> bool:
+def _is_retest_attempt(booking: AttemptBooking, profile: str, state: State) -> bool:
     """Return whether the attempt began only to run the tests again after a dependency had changed."""
     attempt = find_attempt(AGENT_RUNS.of(state).get(booking.item), profile, booking.token)
-    return attempt is not None and attempt.repairs == (Flaw.DEPENDENCY_CHANGED,)
+    return attempt is not None and attempt.repairs == (RepairReason.DEPENDENCY_CHANGED,)
 
 
 def _settle_claim(
-    call: EndCalled, ended: AttemptEnded, booking: Booking, situation: Situation
+    call: EndCalled, ended: AttemptEnded, booking: AttemptBooking, situation: Situation
 ) -> Decision:
     """End the attempt, and put its claim into review or release it."""
     state = situation.known
@@ -408,7 +410,7 @@ def _decide_pull_delivered(
     The claim goes into review only when ecos sees the pull request, which may take a while with polling.
     """
     if claim is not None:
-        yield from repairs.finish_repair(WorkCalled(item, Verb.DONE, claim.holder), state)
+        yield from repairs.finish_repair(WorkCalled(item, WorkCallVerb.DONE, claim.holder), state)
         yield ClaimRenewed(item, HOUR)
     repair = get_repair_state(pull, state)
     if (

@@ -10,18 +10,18 @@ from bot.features.runs.facts import EndCalled
 from bot.features.runs.rules import estimate_time_of_lost_attempt, find_booking_claim
 from bot.frozen import replace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import Received
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, Booking
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.vocabulary import Instant
 
 
-def build_vanished_end_call(profile: str, booking: Booking, now: Instant) -> EndCalled:
+def build_vanished_end_call(profile: str, booking: AttemptBooking, now: Instant) -> EndCalled:
     """Return the call that ends an attempt on behalf of a runner that has disappeared."""
     time = estimate_time_of_lost_attempt(booking, now)
-    return EndCalled(booking.item, profile, booking.token, AttemptEnding.VANISHED, time)
+    return EndCalled(booking.item, profile, booking.token, AgentAttemptEnding.VANISHED, time)
 
 
 def _select_state_while_attempts_run(state: State) -> State | None:
@@ -54,7 +54,7 @@ class LostAttemptWatcher(FeatureWorker):
             await change_signal.wait(min((deadline for deadline, *_ in deadlines), default=None))
             await context.scheduler.sleep_until(Instant(checked_at + MIN_SCAN_INTERVAL))
 
-    async def _build_end_call(self, profile: str, booking: Booking) -> EndCalled:
+    async def _build_end_call(self, profile: str, booking: AttemptBooking) -> EndCalled:
         """Return the call that ends a lost attempt, with its pull request if the runner had opened one.
 
         The runner may have opened its pull request just before it was killed. That pull request still gets
@@ -71,9 +71,9 @@ class LostAttemptWatcher(FeatureWorker):
         )
         if not branch or not is_runner_branch(branch, item, context.state):
             return call
-        return replace(call, ending=AttemptEnding.PULL_REQUEST, pull=pull.id, branch=branch)
+        return replace(call, ending=AgentAttemptEnding.PULL_REQUEST, pull=pull.id, branch=branch)
 
-    def _list_deadlines(self) -> list[tuple[Instant, str, Booking]]:
+    def _list_deadlines(self) -> list[tuple[Instant, str, AttemptBooking]]:
         """Return when each running attempt without an expiring claim counts as lost, with its profile and booking."""
         context = self._context
         state = self._context.state

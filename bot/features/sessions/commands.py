@@ -5,13 +5,13 @@ from typing import Any
 
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, suggest_similar_word
 from bot.commands.canonical import CanonicalWords, format_reference, format_remark_argument
-from bot.commands.command import Command, Remark
+from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.commands.words import Word
+from bot.commands.words import CommandWord
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
 from bot.record.session import NoteKind, SessionId
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import Permission
 
 CREATE_VERB = "create-distributed"
@@ -37,18 +37,18 @@ class Session(Command):
     """The parsed command `/ecos session`. The values of its options are kept as they were typed."""
 
     verb: str = "show"
-    issue: Mention | None = None
+    issue: ItemMention | None = None
     id: SessionId | None = None
     replicas: str | None = None
     sync_strategy: str | None = None
     timestamp: str | None = None
-    text: Remark | None = None
+    text: CommandText | None = None
 
 
 def _parse_session_command(filling: ArgumentParser) -> Session:
     """Parse the words after `/ecos session`, and refuse options that are repeated or do not go with the verb."""
     values: dict[str, Any] = {}
-    words_by_field: dict[str, Word] = {}
+    words_by_field: dict[str, CommandWord] = {}
     while filling.at < len(filling.words):
         word = filling.words[filling.at]
         fields = _parse_argument(filling, word)
@@ -67,7 +67,7 @@ def _parse_session_command(filling: ArgumentParser) -> Session:
     return command
 
 
-def _parse_argument(filling: ArgumentParser, word: Word) -> dict[str, object]:
+def _parse_argument(filling: ArgumentParser, word: CommandWord) -> dict[str, object]:
     """Consume ``word`` and its value, and return the fields of the command that they set.
 
     An issue is not returned, but put into its slot of ``filling``.
@@ -97,7 +97,7 @@ def _parse_argument(filling: ArgumentParser, word: Word) -> dict[str, object]:
     return {name.replace("-", "_"): filling.words[filling.at - 1].text}
 
 
-def _parse_note_text(filling: ArgumentParser) -> Remark | None:
+def _parse_note_text(filling: ArgumentParser) -> CommandText | None:
     """Consume the rest of the line as the text of a note, as it was typed.
 
     An ``--issue <item>`` at either end, and quotes around the text, are not part of it.
@@ -118,10 +118,10 @@ def _parse_note_text(filling: ArgumentParser) -> Remark | None:
         start, end = quoted.span(1)
     elif line.words.startswith(words[-1].stop, end):
         end += len(words[-1].stop)
-    return Remark(line.words[start:end], line.start + start, line.start + end)
+    return CommandText(line.words[start:end], line.start + start, line.start + end)
 
 
-def _is_issue_option(word: Word) -> bool:
+def _is_issue_option(word: CommandWord) -> bool:
     return word.option and word.text.lower() == "issue"
 
 

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from bot.features.sessions.facts import SessionClosed, SessionJoined, SessionOpened
 from bot.record.payload import Decided
-from bot.state.events import Change, EventSource, Transition
+from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.sessions import SESSIONS
 
 OPENED, JOINED, CLOSED = TYPES = ("session.opened", "session.joined", "session.closed")
 
 
-def _list_session_events(step: Transition) -> Iterator[Change]:
+def _list_session_events(step: StateTransition) -> Iterator[Change]:
     if not isinstance(step.payload, Decided):
         return
     for fact in step.payload.facts:

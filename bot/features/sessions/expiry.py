@@ -9,12 +9,12 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
-from bot.record.payload import Erased, Received
+from bot.record.payload import Received, TextsErased
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import (
     SESSION_WARNING_LEAD_TIME,
     SESSIONS,
-    Session,
+    SessionRecord,
     list_item_sessions,
 )
 from bot.state.feature_tables.silence import get_silence_end
@@ -45,12 +45,12 @@ def advance_session_expiry(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((SessionWarned(item, session_id),), (notice,) if may_write else ())
 
 
-def _compute_next_expiry_step_time(session: Session) -> Instant:
+def _compute_next_expiry_step_time(session: SessionRecord) -> Instant:
     unwarned = session.closed is None and not session.warned
     return Instant(session.ends_at - SESSION_WARNING_LEAD_TIME) if unwarned else session.ends_at
 
 
-def _list_unshared_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ...]:
+def _list_unshared_texts(session: SessionRecord, state: State, now: Instant) -> tuple[TextId, ...]:
     """Return the texts of the session's logged notes that no unexpired copy of it shares.
 
     The texts of comments, in which a note follows its command, are left out.
@@ -100,7 +100,7 @@ class AgeWatcher(FeatureWorker):
             return
         cause = f"session:{session_id}@{state.applied}"
         if session.is_expired(now) and (texts := _list_unshared_texts(session, state, now)):
-            await context.propose(Erased(texts, "the session was deleted"), cause)
+            await context.propose(TextsErased(texts, "the session was deleted"), cause)
         await context.propose(Received(SessionDue(session.item, session_id)), cause)
 
     def _has_pending_decision(self, session_id: SessionId) -> bool:

@@ -6,17 +6,17 @@ from typing import TypeVar
 
 from bot.frozen import replace
 from bot.record.kind import Fact, kind
-from bot.record.session import Erasure, NoteKind, SessionId, Strategy
+from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import (
     SESSIONS,
     LoggedNote,
-    Participant,
     RestoreSource,
-    Session,
+    SessionParticipant,
+    SessionRecord,
 )
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -25,8 +25,8 @@ from bot.vocabulary import Index, Instant, IssueId
 class SessionOpened(Fact):
     item: IssueId
     session: SessionId
-    by: Holder
-    strategy: Strategy
+    by: ClaimHolder
+    strategy: NoteConsistencyStrategy
     replicas: int
     source: RestoreSource | None = None
 
@@ -37,7 +37,7 @@ class SessionJoined(Fact):
 
     item: IssueId
     session: SessionId
-    by: Holder
+    by: ClaimHolder
     editors: tuple[int, ...] = ()
     """The Yjs client ids that are added to those of the participant."""
 
@@ -48,7 +48,7 @@ class SessionNoted(Fact):
 
     item: IssueId
     session: SessionId
-    by: Holder
+    by: ClaimHolder
     note_kind: NoteKind
     words: Span
 
@@ -59,7 +59,7 @@ class SessionErased(Fact):
 
     item: IssueId
     session: SessionId
-    erasures: tuple[Erasure, ...]
+    erasures: tuple[YjsRangeErasure, ...]
 
 
 @kind("session-warned")
@@ -76,7 +76,7 @@ class SessionClosed(Fact):
 
     item: IssueId
     session: SessionId
-    by: Holder | None = None
+    by: ClaimHolder | None = None
     """Who closed the session, or ``None`` if it expired."""
 
 
@@ -101,7 +101,7 @@ def _store_new_session(branch: State, fact: SessionOpened, index: Index, now: In
     source = fact.source
     if fact.session in sessions:
         return
-    session = Session(fact.item, fact.strategy, fact.replicas, index, now, source=source)
+    session = SessionRecord(fact.item, fact.strategy, fact.replicas, index, now, source=source)
     if source and (original := sessions.get(source.session)):
         logged = tuple(takewhile(lambda note: note.at <= source.at, original.logged))
         session = replace(
@@ -110,15 +110,15 @@ def _store_new_session(branch: State, fact: SessionOpened, index: Index, now: In
     SESSIONS.put(branch, fact.session, session, index)
 
 
-def _add_participant(session: Session, fact: SessionJoined, now: Instant) -> Session:
+def _add_participant(session: SessionRecord, fact: SessionJoined, now: Instant) -> SessionRecord:
     name = str(fact.by)
     participants = {participant.name: participant for participant in session.participants}
-    joining = participants.get(name, Participant(name, now))
+    joining = participants.get(name, SessionParticipant(name, now))
     participants[name] = replace(joining, editors=joining.editors + fact.editors)
     return replace(session, participants=tuple(participants.values()))
 
 
-def _append_note(session: Session, fact: SessionNoted, now: Instant) -> Session:
+def _append_note(session: SessionRecord, fact: SessionNoted, now: Instant) -> SessionRecord:
     return replace(
         session, logged=(*session.logged, LoggedNote(str(fact.by), now, fact.note_kind, fact.words))
     )
@@ -126,8 +126,8 @@ def _append_note(session: Session, fact: SessionNoted, now: Instant) -> Session:
 
 def _make_update_fold(
     fact_type: type[SessionUpdateFact],
-    update: Callable[[Session, SessionUpdateFact, Instant], Session],
-) -> Fold[SessionUpdateFact]:
+    update: Callable[[SessionRecord, SessionUpdateFact, Instant], SessionRecord],
+) -> FactFold[SessionUpdateFact]:
     """Return a fold that applies ``update`` to the session that a fact names, if that session belongs to the
     fact's item.
     """
@@ -137,11 +137,11 @@ def _make_update_fold(
         if session is not None and session.item == fact.item:
             SESSIONS.put(branch, fact.session, update(session, fact, now), index)
 
-    return Fold(fact_type, fold)
+    return FactFold(fact_type, fold)
 
 
 FOLDS = (
-    Fold(SessionOpened, _store_new_session),
+    FactFold(SessionOpened, _store_new_session),
     _make_update_fold(SessionJoined, _add_participant),
     _make_update_fold(SessionNoted, _append_note),
     _make_update_fold(
@@ -152,7 +152,7 @@ FOLDS = (
     _make_update_fold(
         SessionClosed, lambda session, fact, now: replace(session, closed=now, closer=fact.by)
     ),
-    Fold(
+    FactFold(
         SessionDeleted, lambda branch, fact, index, now: SESSIONS.drop(branch, fact.session, index)
     ),
 )

@@ -27,9 +27,9 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.session import NoteKind, SessionId, Strategy
+from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId
 from bot.record.text import Span
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import (
     MAX_SESSION_REPLICAS,
     SESSIONS,
@@ -73,12 +73,12 @@ def _handle_session_command(
 
 
 def _create_session(
-    command: Session, item: IssueId, holder: Holder, situation: Situation
+    command: Session, item: IssueId, holder: ClaimHolder, situation: Situation
 ) -> CommandAnswer:
     """Open a session for ``item`` with the command's options, or join the one that is open already."""
-    strategy = (command.sync_strategy or Strategy.EVENTUAL).lower()
+    strategy = (command.sync_strategy or NoteConsistencyStrategy.EVENTUAL).lower()
     replicas = command.replicas or "1"
-    if strategy not in {*Strategy}:
+    if strategy not in {*NoteConsistencyStrategy}:
         return CommandAnswer(SessionRefused(item, SessionRefusalReason.BAD_STRATEGY))
     if not (replicas.isdecimal() and 1 <= int(replicas) <= MAX_SESSION_REPLICAS):
         return CommandAnswer(SessionRefused(item, SessionRefusalReason.BAD_REPLICAS))
@@ -90,7 +90,7 @@ def _create_session(
         verb=SessionVerb.OPEN,
         session=session_id,
         by=holder,
-        strategy=Strategy(strategy),
+        strategy=NoteConsistencyStrategy(strategy),
         replicas=int(replicas),
     )
     if existing and existing[0][1].closed is None:

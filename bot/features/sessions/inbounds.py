@@ -4,9 +4,9 @@ from enum import StrEnum
 
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
-from bot.record.session import Erasure, NoteKind, SessionId, Strategy
+from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import RestoreSource
 from bot.vocabulary import IssueId
 
@@ -30,8 +30,8 @@ class SessionCalled(FeatureInbound):
     verb: SessionVerb
     session: SessionId
     """The id of the session. For the verb ``OPEN``, it is the id of the new one."""
-    by: Holder
-    strategy: Strategy = Strategy.EVENTUAL
+    by: ClaimHolder
+    strategy: NoteConsistencyStrategy = NoteConsistencyStrategy.EVENTUAL
     replicas: int = 1
     source: RestoreSource | None = None
     """The session to copy when opening. Without a source, an open session of ``item`` is joined instead, if
@@ -41,7 +41,7 @@ class SessionCalled(FeatureInbound):
     """The Yjs client ids that become the caller's when joining, unless they are somebody else's."""
     note_kind: NoteKind = NoteKind.NOTE
     words: Span | None = None
-    erasures: tuple[Erasure, ...] = ()
+    erasures: tuple[YjsRangeErasure, ...] = ()
 
 
 @kind("session-due")

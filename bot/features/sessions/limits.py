@@ -5,17 +5,19 @@ from bot.state.feature_tables.sessions import (
     MAX_LOGGED_NOTES,
     MAX_SESSION_PARTICIPANTS,
     SESSION_WARNING_LEAD_TIME,
-    Session,
+    SessionRecord,
 )
 from bot.vocabulary import Instant
 
 
-def is_ending_soon(session: Session, now: Instant) -> bool:
+def is_ending_soon(session: SessionRecord, now: Instant) -> bool:
     """Return whether the session is open and so near its end that people are warned."""
     return session.closed is None and now >= session.ends_at - SESSION_WARNING_LEAD_TIME
 
 
-def find_nearly_reached_limits(session: Session, used_size_share: float = 0.0) -> dict[str, int]:
+def find_nearly_reached_limits(
+    session: SessionRecord, used_size_share: float = 0.0
+) -> dict[str, int]:
     """Return the limits of an open session that need a warning, each with the percentage that is used.
 
     ``used_size_share`` is the used share of the size limit, as in ``SessionContents``.

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.operation import Effect, HandlerParts, Tool
+from bot.api.operation import HandlerParts, OperationEffect, Tool
 from bot.features.sessions.tools import arguments as types
 
 if TYPE_CHECKING:
@@ -15,8 +15,8 @@ def _get_session_tools(parts: HandlerParts) -> "SessionTools":
     return parts[SessionTools]
 
 
-READS = Effect.READS
-FINAL = Effect.IRREVERSIBLE
+READS = OperationEffect.READS
+FINAL = OperationEffect.IRREVERSIBLE
 
 CREATE = Tool(
     "session.create",

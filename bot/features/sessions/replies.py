@@ -18,13 +18,13 @@ from bot.features.sessions.messages import (
 from bot.features.sessions.texts import TEXTS, render_refusal
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import format_day, format_minute, take_rows_that_fit
-from bot.record.session import Note, NoteKind, SessionId, Strategy
+from bot.record.session import Note, NoteConsistencyStrategy, NoteKind, SessionId
 from bot.state.feature_tables.sessions import (
     LIMIT_WARNING_FRACTION,
     MAX_SESSIONS_PER_ISSUE,
     SESSIONS,
-    Session,
     SessionContents,
+    SessionRecord,
     build_task_board,
     list_item_sessions,
     load_logged_notes,
@@ -54,7 +54,7 @@ def _format_issue_option(item: IssueId, audience: Audience) -> str:
     return f"--issue {audience.render_short_name(item)}"
 
 
-def _find_session(message: SessionReply | SessionShown, audience: Audience) -> Session | None:
+def _find_session(message: SessionReply | SessionShown, audience: Audience) -> SessionRecord | None:
     """Return the session that ``message`` is about.
 
     Return ``None`` if it was deleted since the decision, or moved to where other people may read it.
@@ -63,7 +63,7 @@ def _find_session(message: SessionReply | SessionShown, audience: Audience) -> S
     return session if session and session.item == message.item else None
 
 
-def _render_heading(session_id: SessionId, session: Session, audience: Audience) -> Markdown:
+def _render_heading(session_id: SessionId, session: SessionRecord, audience: Audience) -> Markdown:
     return TEXTS[audience.language].head(
         session=session_id,
         name=audience.render_item_link(session.item) + audience.render_title(session.item),
@@ -74,7 +74,7 @@ def _render_heading(session_id: SessionId, session: Session, audience: Audience)
 
 
 def _render_warnings(
-    session_id: SessionId, session: Session, audience: Audience, used_size_share: float = 0.0
+    session_id: SessionId, session: SessionRecord, audience: Audience, used_size_share: float = 0.0
 ) -> Iterator[str]:
     """Yield a warning for each limit that the session has nearly reached, and one if it ends soon."""
     texts = TEXTS[audience.language]
@@ -113,7 +113,7 @@ def _render_session_contents(message: SessionShown, audience: Audience) -> str:
     logged = [note for note in session.logged if note.at <= until]
     unerased_notes = load_logged_notes(logged, audience.words)
     contents = prepared or SessionContents(unerased_notes)
-    is_strong = session.strategy is Strategy.STRONG
+    is_strong = session.strategy is NoteConsistencyStrategy.STRONG
     names = [participant.name for participant in session.participants if participant.since <= until]
     parts = (
         _render_heading(message.session, session, audience),

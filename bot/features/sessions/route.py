@@ -26,9 +26,9 @@ from bot.features.sessions.yjs.service import SessionService
 from bot.features.sessions.yjs.warnings import SESSION_CLOSED_MESSAGE
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import TokenManager
-from bot.record.clients import Grant
-from bot.record.session import SessionId, Strategy
-from bot.state.feature_tables.sessions import SESSIONS, Session
+from bot.record.clients import ApiTokenGrant
+from bot.record.session import NoteConsistencyStrategy, SessionId
+from bot.state.feature_tables.sessions import SESSIONS, SessionRecord
 from bot.webhooks.request_body import BodyRefused
 
 SUBPROTOCOL = "ecos"
@@ -85,7 +85,7 @@ class SessionEndpoint:
         finally:
             self._open_connections[grant.name] -= 1
 
-    def _admit_client(self, token: str) -> Grant:
+    def _admit_client(self, token: str) -> ApiTokenGrant:
         """Return the grant of an agent's token. Raises Refused if the token is invalid or there are too many
         connections.
         """
@@ -129,7 +129,7 @@ class _ConnectionRights:
     endpoint: SessionEndpoint
     session: SessionId
     token: str
-    grant: Grant
+    grant: ApiTokenGrant
     current: bool
     """Whether the replica had caught up with its group when the client connected."""
 
@@ -137,7 +137,7 @@ class _ConnectionRights:
     def name(self) -> str:
         return self.grant.name
 
-    async def check_access(self) -> tuple[Session, str | None]:
+    async def check_access(self) -> tuple[SessionRecord, str | None]:
         """Return the session and the reason why the agent may not write in it, if any. Raise an error if it
         may not read.
 
@@ -154,7 +154,7 @@ class _ConnectionRights:
             raise error_type(
                 "this is no session that you can see: `ecos session --list` shows their ids"
             )
-        if session.strategy is Strategy.STRONG:
+        if session.strategy is NoteConsistencyStrategy.STRONG:
             raise UserMistake(
                 "a strong session has no Yjs document: use `ecos session` or the tools"
             )

@@ -15,7 +15,7 @@ from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import Fact, OperatorAnswered
+from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.sessions import (
     MAX_EDITORS_PER_PARTICIPANT,
@@ -24,8 +24,8 @@ from bot.state.feature_tables.sessions import (
     MAX_SESSION_PARTICIPANTS,
     MAX_SESSIONS_PER_ISSUE,
     SESSIONS,
-    Participant,
-    Session,
+    SessionParticipant,
+    SessionRecord,
     list_item_sessions,
 )
 from bot.state.model import State
@@ -42,8 +42,8 @@ def answer_session_call(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     outcome = evaluate_session_call(inbound, situation.known, situation.now)
     if isinstance(outcome, SessionRefused):
-        return Decision((OperatorAnswered((outcome,)),))
-    return Decision((*outcome, OperatorAnswered(())))
+        return Decision((TerminalCommandAnswered((outcome,)),))
+    return Decision((*outcome, TerminalCommandAnswered(())))
 
 
 def evaluate_session_call(
@@ -104,7 +104,9 @@ def _decide_change(call: SessionCalled, state: State) -> FactsOrRefusal:
     return _decide_join(call, session.participants)
 
 
-def _decide_join(call: SessionCalled, participants: tuple[Participant, ...]) -> FactsOrRefusal:
+def _decide_join(
+    call: SessionCalled, participants: tuple[SessionParticipant, ...]
+) -> FactsOrRefusal:
     """Return the facts that add the caller and its new Yjs client ids to a session, or the reason to refuse."""
     existing = next(
         (participant for participant in participants if participant.name == str(call.by)), None
@@ -122,7 +124,7 @@ def _decide_join(call: SessionCalled, participants: tuple[Participant, ...]) -> 
     return (SessionJoined(call.item, call.session, call.by, tuple(sorted(new_editors))),)
 
 
-def _decide_note(call: SessionCalled, session: Session) -> FactsOrRefusal:
+def _decide_note(call: SessionCalled, session: SessionRecord) -> FactsOrRefusal:
     """Return the facts that log a note and make its writer a participant, or the reason to refuse."""
     words = call.words
     if words is None or words.end <= words.start:

@@ -14,21 +14,21 @@ from bot.features.split.dependencies.approval import check_ticked_dependencies
 from bot.features.split.facts import (
     SPLITS,
     NewDependency,
-    Part,
     SplitApproved,
+    SplitPart,
     hide_local_login,
 )
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.lookups import find_filed_lines
-from bot.features.split.texts import Mistake, SplitRefused
+from bot.features.split.texts import SplitMistake, SplitRefused
 from bot.features.split.verify import (
-    Flaw,
+    ProposalFlaw,
     ProposalProblem,
     resolve_item_name,
     verify_proposal,
 )
 from bot.github import reader
-from bot.github.objects import Repository
+from bot.github.objects import GitHubRepository
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
@@ -40,9 +40,9 @@ from bot.orchestrator.inputs.decision_needs import (
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.draft import DraftPurpose
-from bot.record.inbound import CommandSubmitted
+from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
@@ -50,7 +50,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.text.markdown.blocks import find_line_number
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
 
 MAX_REPORTED_MISTAKES = 20
@@ -58,13 +58,13 @@ MAX_REPORTED_MISTAKES = 20
 
 
 @kind("split-read")
-class SplitRead(Detail):
+class SplitRead(FeatureDetail):
     """The issues and dependencies that the version ``body`` of a split's proposal asks for, and its mistakes."""
 
     draft: DraftId
     body: TextId
-    parts: tuple[Part, ...]
-    mistakes: tuple[Mistake, ...]
+    parts: tuple[SplitPart, ...]
+    mistakes: tuple[SplitMistake, ...]
     by: UserId
     writable: tuple[RepoId, ...]
     """Those of the proposal's repositories in which the approver ``by`` may write."""
@@ -104,28 +104,29 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     if (proposal := next(matching, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
     forbidden_keys = (part.key for part in proposal.parts if part.repo not in proposal.writable)
-    mistakes = [*proposal.mistakes, *(Mistake(key, "forbidden") for key in forbidden_keys)]
+    mistakes = [*proposal.mistakes, *(SplitMistake(key, "forbidden") for key in forbidden_keys)]
     forbidden_dependencies = (
         dependency
         for dependency in proposal.dependencies
         if dependency.link.source.repo not in proposal.writable
     )
     mistakes += (
-        Mistake(dependency.key, "forbidden-dependency") for dependency in forbidden_dependencies
+        SplitMistake(dependency.key, "forbidden-dependency")
+        for dependency in forbidden_dependencies
     )
     for part in proposal.parts:
         forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
-        mistakes += (Mistake(part.key, "forbidden-waiting", item) for item in forbidden_items)
+        mistakes += (SplitMistake(part.key, "forbidden-waiting", item) for item in forbidden_items)
     if not (proposal.parts or proposal.dependencies or mistakes):
-        mistakes.append(Mistake("", "nothing"))
+        mistakes.append(SplitMistake("", "nothing"))
     if by.by != OPERATOR and any(
         edit.invalidates_approval(by.by, approved.at) for edit in draft.edits
     ):
-        mistakes.append(Mistake("", "just-edited"))
+        mistakes.append(SplitMistake("", "just-edited"))
     if (
         last_split := SPLITS.of(situation.known).get(draft.item)
     ) is not None and last_split.underway:
-        mistakes.append(Mistake("", "underway"))
+        mistakes.append(SplitMistake("", "underway"))
     if mistakes:
         return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
     approver = hide_local_login(by)
@@ -144,7 +145,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
 
 async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Return a ``SplitRead`` for each split that is being approved: its verified content and the approver's rights."""
-    details: list[Detail] = []
+    details: list[FeatureDetail] = []
     for draft_id in list_drafts_being_approved(asked):
         draft = OPEN_DRAFTS.of(asked.state).get(draft_id)
         if draft is None or draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
@@ -153,7 +154,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
         entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
         contents = (
-            await asking.read_texts(TextRequest(tuple(texts), (), build_grammar()))
+            await asking.read_texts(TextRequest(tuple(texts), (), build_grammar_settings()))
         ).contents
         if draft.body in contents:
             parts, mistakes = _parse_and_verify_parts(draft.body, draft.item, asked.state, contents)
@@ -185,7 +186,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
 
 def _parse_and_verify_parts(
     version: TextId, plan: IssueId, state: State, contents: Mapping[TextId, str]
-) -> tuple[tuple[Part, ...], tuple[Mistake, ...]]:
+) -> tuple[tuple[SplitPart, ...], tuple[SplitMistake, ...]]:
     """Parse and verify the ``version`` of a proposal, and return its ticked issues as parts, and its mistakes."""
     parsed = comment.parse_proposal(contents[version])
     snapshot = state.items[plan]
@@ -201,26 +202,26 @@ def _parse_and_verify_parts(
     starts = _map_line_numbers_to_starts(plan, state, contents)
     issues_by_key = {issue.key: issue for issue in parsed.issues}
 
-    def locate_mistake(key: str, flaw_name: str, value: str) -> Mistake:
+    def locate_mistake(key: str, flaw_name: str, value: str) -> SplitMistake:
         """Return a mistake that points at the wrong ``value`` in the proposal's text, if it is found there."""
         offset = comment.find_offset_in_block(value, key, contents[version])
         if offset < 0 and value:  # It is inherited from an unticked issue above.
             offset = contents[version].find(value)
-        return Mistake(
+        return SplitMistake(
             key,
             flaw_name,
             words=Span(version, offset, offset + len(value)) if offset >= 0 else None,
         )
 
-    def list_mistakes_for(problem: ProposalProblem) -> list[Mistake]:
+    def list_mistakes_for(problem: ProposalProblem) -> list[SplitMistake]:
         """Return a mistake for each wrong value behind ``problem``, or else one for the problem as a whole."""
         values = _list_wrong_values(problem, parsed, audience)
         located = [locate_mistake(problem.key, flaw_name, value) for flaw_name, value in values]
-        return located or [Mistake(problem.key, problem.flaw.value, problem.item)]
+        return located or [SplitMistake(problem.key, problem.flaw.value, problem.item)]
 
     mistakes = (
         *(
-            Mistake(key, "unreadable")
+            SplitMistake(key, "unreadable")
             for key in parsed.unreadable
             if key not in dict(parsed.strange)
         ),
@@ -233,12 +234,12 @@ def _parse_and_verify_parts(
             if number not in starts
         ),
     )
-    parts_in_order: list[Part] = []
+    parts_in_order: list[SplitPart] = []
     for checked in verified.issues:
         shown_issue = issues_by_key[checked.issue.key]
         line_starts = {starts[number] for number in shown_issue.lines if number in starts}
         parts_in_order.append(
-            Part(
+            SplitPart(
                 key=checked.issue.key,
                 repo=checked.repo,
                 after=checked.after,
@@ -252,13 +253,13 @@ def _parse_and_verify_parts(
 
 
 def _list_duplicate_mistakes(
-    parts: tuple[Part, ...], plan: IssueId, audience: Audience
-) -> Iterator[Mistake]:
+    parts: tuple[SplitPart, ...], plan: IssueId, audience: Audience
+) -> Iterator[SplitMistake]:
     """Yield a mistake for each part that is for a line which has its issue already."""
     filed = find_filed_lines(plan, audience)
     for part in parts:
         if repeated := [filed[start] for start in part.lines if start in filed]:
-            yield Mistake(part.key, Flaw.DUPLICATE.value, repeated[0])
+            yield SplitMistake(part.key, ProposalFlaw.DUPLICATE.value, repeated[0])
 
 
 def _list_wrong_values(
@@ -268,9 +269,9 @@ def _list_wrong_values(
     keys = {*parsed.unticked, *parsed.unreadable, *(issue.key for issue in parsed.issues)}
     affected_issues = (candidate for candidate in parsed.issues if candidate.key == problem.key)
     for issue in affected_issues:
-        if problem.flaw is Flaw.REPOSITORY:
+        if problem.flaw is ProposalFlaw.REPOSITORY:
             yield problem.flaw.value, issue.repository
-        elif problem.flaw is Flaw.UNKNOWN_ITEM:
+        elif problem.flaw is ProposalFlaw.UNKNOWN_ITEM:
             needs = inherit_needs({issue.key: issue.needs}, parsed.unticked_needs)[issue.key]
             unknown = (
                 need for need in needs if not (need in keys or resolve_item_name(need, audience))
@@ -310,8 +311,8 @@ def _map_line_numbers_to_starts(
 
 
 async def _check_issues_enabled(
-    parts: tuple[Part, ...], asked: GatherRequest, asking: GatherSources
-) -> tuple[Mistake, ...]:
+    parts: tuple[SplitPart, ...], asked: GatherRequest, asking: GatherSources
+) -> tuple[SplitMistake, ...]:
     """Return a mistake for each part whose repository has issues turned off now."""
     repositories = (
         asked.state.repositories[repo] for repo in sorted({part.repo for part in parts})
@@ -326,10 +327,10 @@ async def _check_issues_enabled(
     outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
     turned_off = set()
     for repo, outcome in zip(calls, outcomes, strict=True):
-        repository = reader.parse_if_present(outcome, Repository, "a repository")
+        repository = reader.parse_if_present(outcome, GitHubRepository, "a repository")
         if repository is not None and repository.has_issues is False:
             turned_off.add(repo)
-    return tuple(Mistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
+    return tuple(SplitMistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
 
 
 async def _fetch_writable_repos(
@@ -339,7 +340,9 @@ async def _fetch_writable_repos(
     inbound = asked.inbound
     source = get_inbound_source(asked.inbound)
     sender = source.sender if source else DASHBOARD_OPERATOR
-    approver = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
+    approver = (
+        inbound.by if isinstance(inbound, DraftJudged | DashboardCommandSubmitted) else sender
+    )
     if approver == DASHBOARD_OPERATOR:
         return OPERATOR, tuple(repos)
     repositories = (asked.state.repositories[repo] for repo in repos)

@@ -13,7 +13,7 @@ from bot.state.visibility import may_link_items, may_readers_know
 from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work
-from bot.work.status import Work, is_workable
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
 class DependencyObstacle(StrEnum):
@@ -40,7 +40,7 @@ class DependencyCheck:
     def __init__(self, plan: IssueId, audience: Audience) -> None:
         self._audience = audience
         self._state = audience.state
-        self._work = Work(audience.state, audience.can_name_repo)
+        self._work = WorkModel(audience.state, audience.can_name_repo)
         # The approval makes the plan a master issue, and then more of its entries count.
         self._work.masters |= {plan}
         self._plan_items = find_contained_work(plan, self._work)
@@ -99,7 +99,7 @@ class DependencyCheck:
         if (
             waiting is None
             or waiting not in self._plan_items
-            or not is_workable(waiting, self._state)
+            or not is_open_issue_in_served_repo(waiting, self._state)
         ):
             return DependencyObstacle.NOT_OF_PLAN
         if not may_readers_know(self._state, repo, waiting.repo):
@@ -124,7 +124,8 @@ class DependencyCheck:
     def _can_link(self, item: IssueId, blocker: IssueId) -> bool:
         """Return whether both issues are workable items of the plan, and ``item`` may be linked to ``blocker``."""
         are_work = all(
-            end in self._plan_items and is_workable(end, self._state) for end in (item, blocker)
+            end in self._plan_items and is_open_issue_in_served_repo(end, self._state)
+            for end in (item, blocker)
         )
         return are_work and may_link_items(self._state, item, blocker)
 
@@ -133,7 +134,10 @@ class DependencyCheck:
 
         The parts of an issue inherit its blockers, so the blocker may not wait for those parts either.
         """
-        waiting = {link.source, *find_reachable(link.source, self._work.list_inheriting_parts)}
+        waiting = {
+            link.source,
+            *find_reachable(link.source, self._work.list_parts_inheriting_blockers),
+        }
         return not waiting.isdisjoint(
             (link.target, *find_reachable(link.target, self._list_blockers))
         )

@@ -26,7 +26,7 @@ class PlanComment:
 
 
 @dataclass(frozen=True, slots=True)
-class Discussion:
+class PlanComments:
     """The comments under a plan that its planner gets."""
 
     comments: tuple[PlanComment, ...] = ()
@@ -37,7 +37,7 @@ class Discussion:
 
 async def fetch_discussion(
     plan: IssueId, room: int, passages: TextTrustChecker, send: Send
-) -> Discussion:
+) -> PlanComments:
     """Fetch the newest comments under ``plan`` that fit into ``room`` code points. They stay out of the log."""
     thread = await fetch_thread(plan, passages.state, send)
     room = min(room, MAX_DISCUSSION_CHARS)
@@ -58,4 +58,4 @@ async def fetch_discussion(
             )
         )
         room -= len(comments[-1].text) + _COMMENT_OVERHEAD_CHARS
-    return Discussion(tuple(reversed(comments)), is_whole)
+    return PlanComments(tuple(reversed(comments)), is_whole)

@@ -8,14 +8,14 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_p
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class SplitPart:
     """One issue of an approved split. Its title and body are in the proposal, under ``key``."""
 
     key: str
@@ -54,14 +54,14 @@ class Split:
     """The person who approved the proposal ``body``."""
     at: Instant
     """The time at which its last issue was linked, or else at which it was approved."""
-    parts: tuple[Part, ...]
+    parts: tuple[SplitPart, ...]
     undone: Provenance | None = None
     """The person who undid the split, if anybody did."""
     underway: bool = True
     """Whether its issues are still being filed, or being closed if it is ``undone``."""
     dependencies: tuple[NewDependency, ...] = ()
 
-    def get_part(self, key: str) -> Part:
+    def get_part(self, key: str) -> SplitPart:
         return next(part for part in self.parts if part.key == key)
 
     def list_new_links(self) -> Iterator[Link]:
@@ -86,7 +86,7 @@ def _follow_transferred_item(split: Split, item: IssueId, new_item: IssueId) -> 
         source, target = (new_item if end == item else end for end in (link.source, link.target))
         return Link(source, link.relation, target)
 
-    def move_part(part: Part) -> Part:
+    def move_part(part: SplitPart) -> SplitPart:
         holds_up = tuple(new_item if waiting == item else waiting for waiting in part.holds_up)
         return replace(part, item=new_item if part.item == item else part.item, holds_up=holds_up)
 
@@ -113,7 +113,7 @@ class SplitApproved(Fact):
     draft: DraftId
     body: TextId
     provenance: Provenance
-    parts: tuple[Part, ...]
+    parts: tuple[SplitPart, ...]
     """The issues to file, each after those that it depends on."""
     dependencies: tuple[NewDependency, ...] = ()
 
@@ -155,7 +155,7 @@ class SplitEnded(Fact):
 
 
 def update_split_part(
-    branch: State, plan: IssueId, key: str, update: Callable[[Part], Part], index: Index
+    branch: State, plan: IssueId, key: str, update: Callable[[SplitPart], SplitPart], index: Index
 ) -> None:
     """Replace the part ``key`` in the split of ``plan`` with what ``update`` returns for it."""
     if (split := SPLITS.of(branch).get(plan)) is not None:
@@ -229,11 +229,11 @@ def _describe_split_approved(fact: SplitApproved, log: LogFormatter) -> str:
 
 
 FOLDS = (
-    Fold(SplitApproved, _fold_split_approved),
-    Fold(PartLinked, _fold_part_linked),
-    Fold(PartRecognised, _fold_part_recognised),
-    Fold(SplitUndone, _fold_split_undone),
-    Fold(SplitEnded, _fold_split_ended),
+    FactFold(SplitApproved, _fold_split_approved),
+    FactFold(PartLinked, _fold_part_linked),
+    FactFold(PartRecognised, _fold_part_recognised),
+    FactFold(SplitUndone, _fold_split_undone),
+    FactFold(SplitEnded, _fold_split_ended),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(SplitApproved, _describe_split_approved),

@@ -15,7 +15,7 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeNoted
-from bot.record.observed import Hindrance
+from bot.record.observed import LateCommandSkipReason
 from bot.vocabulary import ItemKind, ItemState
 
 
@@ -33,7 +33,9 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
 
 def _describe_split_subject(command: Split) -> CommandSubject:
     """Say that a `/ecos split` which is read late does not run if its issue was closed or edited since."""
-    return CommandSubject((command.issue,), (Hindrance.CLOSED, Hindrance.EDITED))
+    return CommandSubject(
+        (command.issue,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED)
+    )
 
 
 COMMAND_HANDLER = CommandHandler(

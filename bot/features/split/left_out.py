@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, Verdict
 from bot.features.split.texts import TEXTS, render_split_problem
-from bot.features.split.verify import Flaw, ProposalProblem
+from bot.features.split.verify import ProposalFlaw, ProposalProblem
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.text.escape import quote_as_code
@@ -28,7 +28,7 @@ def render_left_out_sections(
     lines: dict[str, str] = {line.id: line.words for line in brief.theory}
     rows: dict[Verdict, list[str]] = {verdict: [] for verdict in _VERDICT_ORDER}
     for issue_problem in problems:
-        if issue_problem.flaw is not Flaw.UNCOVERED:
+        if issue_problem.flaw is not ProposalFlaw.UNCOVERED:
             reason = render_split_problem(
                 issue_problem.key, issue_problem.flaw.value, issue_problem.item, audience
             )

@@ -15,16 +15,16 @@ from bot.orchestrator.inputs.decision_needs import (
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.log_text import LogDescription
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLines
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
-from bot.text.entries import Entry
+from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
-from bot.text.relations import build_grammar
+from bot.text.outline import read_outline_entries
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 MIN_REWORDING_SIMILARITY = 0.5
@@ -37,7 +37,7 @@ LineMoves = tuple[tuple[int, int], ...]
 
 
 @kind("served-lines-found")
-class LinesFound(Detail):
+class LinesFound(FeatureDetail):
     """Says where the lines that issues were filed for are after an edit of the plan ``item``."""
 
     item: IssueId
@@ -62,7 +62,7 @@ class LinesMoved(Fact):
 async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Return a ``LinesFound`` for each plan with filed issues whose description the inbound changes."""
     table = FILED_LINES.of(asked.state)
-    details = list[Detail]()
+    details = list[FeatureDetail]()
     if not table:
         return (), ()
     for incoming in list_incoming_texts(asked.inbound, asked.state, asked.app.user):
@@ -70,7 +70,9 @@ async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> Gath
         if served is None or incoming.text is None or incoming.text == served.text:
             continue
         contents = (
-            await asking.read_texts(TextRequest((served.text, incoming.text), (), build_grammar()))
+            await asking.read_texts(
+                TextRequest((served.text, incoming.text), (), build_grammar_settings())
+            )
         ).contents
         starts = {line.start for line in served.lines}
         moved = match_moved_lines(
@@ -86,10 +88,10 @@ def match_moved_lines(old_text: str, new_text: str, starts: set[int]) -> Iterato
     Lines with the same words are paired in their order. Then each remaining line gets the most similar new
     line.
     """
-    unpaired: dict[str, list[Entry]] = {}
+    unpaired: dict[str, list[OutlineEntry]] = {}
     for line in _parse_checkboxes_and_steps(new_text):
         unpaired.setdefault(line.words, []).append(line)
-    removed_lines: list[Entry] = []
+    removed_lines: list[OutlineEntry] = []
     for line in _parse_checkboxes_and_steps(old_text):
         same_line = unpaired[line.words].pop(0) if unpaired.get(line.words) else None
         if line.start in starts and same_line:
@@ -113,12 +115,14 @@ def match_moved_lines(old_text: str, new_text: str, starts: set[int]) -> Iterato
     yield from paired.items()
 
 
-def _parse_checkboxes_and_steps(source: str) -> Sequence[Entry]:
-    entries = read_entries(parse_markdown(source), build_grammar(), MAX_FACT_TEXT_LENGTH)
+def _parse_checkboxes_and_steps(source: str) -> Sequence[OutlineEntry]:
+    entries = read_outline_entries(
+        parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH
+    )
     return [entry for entry in entries if entry.ticked is not None or entry.step]
 
 
-def _measure_similarity(entry: Entry, other_entry: Entry) -> float:
+def _measure_similarity(entry: OutlineEntry, other_entry: OutlineEntry) -> float:
     """Return the share of words that two entries have in common.
 
     The dots between the cells of a table row do not count as words, since they would make any two rows alike.
@@ -153,7 +157,7 @@ def _fold_lines_moved(branch: State, fact: LinesMoved, index: Index, now: Instan
 
 
 NEEDS = DecisionNeeds(lambda *_: (), ask=_find_moved_lines)
-FOLD = Fold(LinesMoved, _fold_lines_moved)
+FOLD = FactFold(LinesMoved, _fold_lines_moved)
 LOG_DESCRIPTION = LogDescription(
     LinesMoved,
     lambda fact, log: f"{len(fact.moves)} lines of {log.format_item(fact.item)} keep their issues",

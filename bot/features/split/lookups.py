@@ -12,51 +12,51 @@ from functools import partial
 from typing import Any
 
 from bot.api.attributed_text import TextTrustChecker
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.proposal import (
     CODE_LOOKUPS,
     MAX_PROPOSED_BODY_LENGTH,
     MAX_PROPOSED_ISSUES,
     MAX_PROPOSED_TITLE_LENGTH,
     FileQuestion,
-    Lookup,
+    LookupKind,
+    LookupQuestion,
     Proposal,
-    Question,
 )
-from bot.crews.split.step_order import Remark, dump_prompt_json
+from bot.crews.split.step_order import ProposalRemark, dump_prompt_json
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.errors import Outage
 from bot.features.drafts.stamps import list_linked_work
 from bot.features.drafts.writers import briefing
 from bot.features.split import paths, verify
-from bot.features.split.code.readings import Readings
+from bot.features.split.code.readings import FileLookupRecords
 from bot.features.split.code.tools import CodeTools
 from bot.features.split.dependency_check import advise_on_dependencies
-from bot.features.split.discussion import MAX_DISCUSSION_CHARS, Discussion, fetch_discussion
+from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import Flaw, ProposalProblem, VerifiedProposal
+from bot.features.split.verify import ProposalFlaw, ProposalProblem, VerifiedProposal
 from bot.github import reader
 from bot.github.files.tree import FileTree
 from bot.github.port import Call
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import list_item_terms
 from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.state.model import State
-from bot.text.entries import Entry
+from bot.text.entries import OutlineEntry
 from bot.text.escape import format_inline_code
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
+from bot.text.outline import read_outline_entries
 from bot.text.plain import to_plain_line, truncate_line
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.text.section import strip_sections
 from bot.text.templates import Markdown
 from bot.text.tfidf import MAX_BODY_CHARS, TfidfIndex, count_terms
 from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
-from bot.work.listing import read_listing
+from bot.work.listing import build_plan_entry_listing
 from bot.work.plan import is_pull_request
 
 MAX_LOOKUPS = 60
@@ -72,27 +72,28 @@ MAX_REPO_DESCRIPTION_CHARS = 120
 _MAX_REPOSITORY_PAGES = 10
 
 _PLANNER_ADVICE = {
-    Flaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
-    Flaw.TOO_LONG: f"A title has at most {MAX_PROPOSED_TITLE_LENGTH} characters and a body {MAX_PROPOSED_BODY_LENGTH}; "
+    ProposalFlaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
+    ProposalFlaw.TOO_LONG: f"A title has at most {MAX_PROPOSED_TITLE_LENGTH} characters "
+    f"and a body {MAX_PROPOSED_BODY_LENGTH}; "
     f"an issue has at most {verify.MAX_SKILLS_PER_ISSUE} skills and {verify.MAX_NEEDS_PER_ISSUE} needs.",
-    Flaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues, and list the other lines as left out.",
-    Flaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
-    Flaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
+    ProposalFlaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues, and list the other lines as left out.",
+    ProposalFlaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
+    ProposalFlaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
     "proposal, and items that you were shown, each with its repository.",
-    Flaw.CYCLE: "Its needs form a cycle, so it could never start. Remove one of them.",
-    Flaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this proposal. "
+    ProposalFlaw.CYCLE: "Its needs form a cycle, so it could never start. Remove one of them.",
+    ProposalFlaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this proposal. "
     "Remove it, and list its lines as left out if no issue covers them.",
-    Flaw.NO_QUOTE: "Its quote is not in the plan. Copy a few words of the plan exactly.",
-    Flaw.NO_CRITERIA: "Its body has no list of acceptance criteria.",
-    Flaw.MENTION: "Remove each @name, or put it in backticks if it is code.",
-    Flaw.COMMAND: "No line may be a command for ecos.",
-    Flaw.MARKUP: "Remove HTML, images and invisible text. Put code with < in backticks.",
-    Flaw.ADDRESS: "Remove each link and web address that the plan does not have. One that is a "
+    ProposalFlaw.NO_QUOTE: "Its quote is not in the plan. Copy a few words of the plan exactly.",
+    ProposalFlaw.NO_CRITERIA: "Its body has no list of acceptance criteria.",
+    ProposalFlaw.MENTION: "Remove each @name, or put it in backticks if it is code.",
+    ProposalFlaw.COMMAND: "No line may be a command for ecos.",
+    ProposalFlaw.MARKUP: "Remove HTML, images and invisible text. Put code with < in backticks.",
+    ProposalFlaw.ADDRESS: "Remove each link and web address that the plan does not have. One that is a "
     "value in code may stay in backticks, unless a command fetches it from another machine.",
-    Flaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
-    Flaw.PRIVATE_CODE: "It has words, names or paths from files that the readers of its repository "
+    ProposalFlaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
+    ProposalFlaw.PRIVATE_CODE: "It has words, names or paths from files that the readers of its repository "
     "may not see. Say what is wanted in the plan's own words.",
-    Flaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
+    ProposalFlaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
     "reason in plain words.",
 }
 """What the planner is told to do about each flaw. People read the texts of the proposal's comment instead."""
@@ -114,7 +115,7 @@ def find_filed_lines(plan: IssueId, audience: Audience) -> dict[int, IssueId | N
     return {line.start: line.item for line in counted_lines}
 
 
-def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
+def list_lines_without_work(item: IssueId, audience: Audience) -> list[OutlineEntry]:
     """List the unticked entries of the plan ``item`` that have no work yet.
 
     An entry whose item was not found may have work, so it is left out. A line such as ``- [ ] #3`` asks for
@@ -123,7 +124,9 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
     stored_entries = PLAN_ENTRIES.of(audience.state).get(item)
     if stored_entries is None:
         return []
-    listing = read_listing(item, audience.work, as_master=True)  # A split tracks its plan.
+    listing = build_plan_entry_listing(
+        item, audience.work, as_master=True
+    )  # A split tracks its plan.
     starts = {
         entry.start
         for entry in listing.entries
@@ -136,7 +139,7 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
     }
     source = audience.words(stored_entries.text) if starts else None
     entries = (
-        read_entries(parse_markdown(source), build_grammar(), MAX_FACT_TEXT_LENGTH)
+        read_outline_entries(parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
         if source
         else ()
     )
@@ -146,20 +149,20 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
 class SplitLookups(TextTrustChecker):
     """Builds the brief, answers the crew's tools and verifies its proposal, for one split of a plan."""
 
-    def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, plan: IssueId, context: WorkerContext, around: GatherDependencies) -> None:
         self._plan = plan
         self._context = context
         self._around = around
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._search_index: TfidfIndex[IssueId] | None = None
         self._lookup_count = 0
-        self._remarks_already_made: set[Remark] = set()
+        self._remarks_already_made: set[ProposalRemark] = set()
         self._listed_installations: set[InstallationId] = set()
         self._descriptions: dict[RepoId, str] = {}
         self._repos_without_issues: set[RepoId] = set()
         self._knows_all_files_read = True
         self._code_tools = CodeTools(plan, context, self._build_audience)
-        self._discussion: Discussion | None = None
+        self._discussion: PlanComments | None = None
         self._shown_item_ids: set[IssueId] = set()
 
     @property
@@ -181,14 +184,14 @@ class SplitLookups(TextTrustChecker):
 
     def serialize_file_readings(self) -> str:
         """Return as JSON which files the crew has read, for :meth:`restore_file_readings`."""
-        return dump_prompt_json(Readings(tuple(self._code_tools.readings)))
+        return dump_prompt_json(FileLookupRecords(tuple(self._code_tools.readings)))
 
     async def restore_file_readings(self, logged_readings: str | None) -> None:
         """Read again the files that the crew read before a restart. ``logged_readings`` is None if the log
         lacks them.
         """
         try:
-            readings = parse_dataclass(Readings, logged_readings or "").readings
+            readings = parse_dataclass(FileLookupRecords, logged_readings or "").readings
         except MalformedJson:
             self._knows_all_files_read = False
         else:
@@ -239,7 +242,7 @@ class SplitLookups(TextTrustChecker):
             return None
         lines = list_lines_without_work(self._plan, audience)
         theory = tuple(
-            TheoryFact(FactId(f"T{number}"), Theory.TASK, line.words, ticked=False)
+            TheoryFact(FactId(f"T{number}"), PlanLineKind.TASK, line.words, ticked=False)
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
         _, body = await self.attribute_title_and_body(self._plan)
@@ -253,7 +256,7 @@ class SplitLookups(TextTrustChecker):
             base_brief, theory=theory, work=work, omitted=omitted, text=(text or "").strip()
         )
 
-    async def answer_question(self, brief: Brief, question: Question) -> str:
+    async def answer_question(self, brief: Brief, question: LookupQuestion) -> str:
         """Answer one call of a crew's tool, as JSON. This implements ``Job.ask``."""
         answering = self._dispatch_question(brief, question)
         return dump_prompt_json(await self._context.scheduler.start(answering, persistent=True))
@@ -315,22 +318,22 @@ class SplitLookups(TextTrustChecker):
             return None
         return checkout.whole_tree if checkout else None
 
-    async def _dispatch_question(self, brief: Brief, question: Question) -> object:
+    async def _dispatch_question(self, brief: Brief, question: LookupQuestion) -> object:
         """Run the tool that ``question`` asks for. A failure, or a lookup beyond the limit, returns an error
         for the model.
         """
         tools = {
-            Lookup.SEARCH: self._search_items,
-            Lookup.ITEM: self._look_up_item,
-            Lookup.REPOSITORIES: self._describe_destinations,
-            Lookup.README: self._read_readme,
+            LookupKind.SEARCH: self._search_items,
+            LookupKind.ITEM: self._look_up_item,
+            LookupKind.REPOSITORIES: self._describe_destinations,
+            LookupKind.README: self._read_readme,
         }
         try:
-            if question.lookup is Lookup.CHECK:
+            if question.lookup is LookupKind.CHECK:
                 return await self._list_proposal_problems(
                     parse_dataclass(Proposal, question.argument), brief
                 )
-            if question.lookup is Lookup.COMMENTS:
+            if question.lookup is LookupKind.COMMENTS:
                 return await self._fetch_comments(int(question.argument))
             self._lookup_count += 1
             if self._lookup_count > MAX_LOOKUPS:
@@ -385,7 +388,7 @@ class SplitLookups(TextTrustChecker):
         linked = {
             "needs": audience.work.find_stated_dependencies(item),
             "part_of": audience.work.find_parents(item),
-            "work": audience.work.find_work_items(item),
+            "work": audience.work.find_child_work_items(item),
         }
         linked_names = {
             key: [*map(audience.render_short_name, sorted(items)[:MAX_LISTED_NAMES])]
@@ -462,9 +465,11 @@ class SplitLookups(TextTrustChecker):
             call = reader.build_next_page_call(call, outcome)
 
     async def _read_readme(self, name: str) -> object:
-        return await self._code_tools.answer_tool_call(Lookup.README, FileQuestion(name, "", ""))
+        return await self._code_tools.answer_tool_call(
+            LookupKind.README, FileQuestion(name, "", "")
+        )
 
-    async def _read_code(self, lookup: Lookup, arguments: str) -> object:
+    async def _read_code(self, lookup: LookupKind, arguments: str) -> object:
         """Answer a tool that reads a repository's files, if the model is allowed to read code."""
         if not self._context.limits.model_reads_code:
             return {"error": "You may not read files. Go on without them."}
@@ -473,13 +478,13 @@ class SplitLookups(TextTrustChecker):
             lookup, replace(question, words=question.words[:MAX_FACT_TEXT_LENGTH])
         )
 
-    async def _fetch_comments(self, room: int) -> Discussion:
+    async def _fetch_comments(self, room: int) -> PlanComments:
         """Fetch the comments under the plan once and cache them. There are none unless the model is allowed
         to read code.
         """
         if self._discussion is None and self._context.limits.model_reads_code:
             self._discussion = await fetch_discussion(self._plan, room, self, self._context.send)
-        return self._discussion or Discussion()
+        return self._discussion or PlanComments()
 
     def _advise_on_problem(self, problem: ProposalProblem) -> dict[str, str]:
         audience = self._build_audience()

@@ -12,8 +12,8 @@ from bot.frozen import dataclass
 from bot.github.writes.marker import hash_text, strip_marker
 from bot.state.model import State
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
-from bot.text.relations import build_grammar
+from bot.text.outline import read_outline_entries
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueId, IssueRef, RepoId, RepoName
 
 _FOOTER = re.compile(
@@ -75,5 +75,7 @@ def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
 
 def digest_plan_entries(description: str) -> dict[int, str]:
     """Return the digest of the words of each entry in ``description``, keyed by the entry's start offset."""
-    entries = read_entries(parse_markdown(description), build_grammar(), MAX_FACT_TEXT_LENGTH)
+    entries = read_outline_entries(
+        parse_markdown(description), build_grammar_settings(), MAX_FACT_TEXT_LENGTH
+    )
     return {entry.start: hash_text(entry.words) for entry in entries}

@@ -4,16 +4,20 @@ import re
 from collections.abc import Iterator
 
 from bot.text.headings import HeadingTopic, classify_heading
-from bot.text.markdown.lists import render_visible_line
+from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.markdown.reader import parse_markdown
-from bot.text.order.ids import expand_id_lists
-from bot.text.outline import read_entries
+from bot.text.order.ids import expand_abbreviated_id_lists
+from bot.text.outline import read_outline_entries
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.places import PlacedLine, build_placed_lines, list_body_lines
-from bot.text.plan.source_mark import parse_source_mark
-from bot.text.plan.steps import is_ended_status
-from bot.text.relations import build_grammar, normalize_words
+from bot.text.plan.places import (
+    LineWithAncestors,
+    build_line_hierarchy,
+    list_lines_except_front_matter_and_html,
+)
+from bot.text.plan.source_mark import parse_source_file_mark
+from bot.text.plan.steps import is_done_cancelled_or_archived_status
+from bot.text.relations import build_grammar_settings, normalize_words
 
 MAX_AWAITED_PLANS = 20
 _MAX_ENTRY_CHARS = 200
@@ -52,7 +56,7 @@ def is_plan(source: str) -> bool:
     record is no plan.
     """
     document = parse_markdown(source)
-    places = build_placed_lines(list_body_lines(document), source)
+    places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), source)
     front_matter = read_front_matter(source)
     title = next((place.line.text for place in places if place.level == 1), "")
     names = [normalize_words(name.replace("_", " ")) for name in (title, front_matter.get("type"))]
@@ -60,7 +64,7 @@ def is_plan(source: str) -> bool:
         return False
     if any(
         entry.is_work or entry.criterion
-        for entry in read_entries(document, build_grammar(), _MAX_ENTRY_CHARS)
+        for entry in read_outline_entries(document, build_grammar_settings(), _MAX_ENTRY_CHARS)
     ):
         return True
     has_content = any(not place.is_heading for place in places)
@@ -69,9 +73,9 @@ def is_plan(source: str) -> bool:
 
 def has_plan_ended(source: str) -> bool:
     """Return whether the plan has a status such as "completed", or is the copy of a file in an archive."""
-    if is_ended_status(read_front_matter(source).get("status")):
+    if is_done_cancelled_or_archived_status(read_front_matter(source).get("status")):
         return True
-    mark = parse_source_mark(source)
+    mark = parse_source_file_mark(source)
     return mark is not None and mark.is_archived
 
 
@@ -82,8 +86,8 @@ def find_awaited_plans(source: str) -> list[str]:
     so the caller must quote them.
     """
     document = parse_markdown(source)
-    entries = read_entries(document, build_grammar(), _MAX_ENTRY_CHARS)
-    places = build_placed_lines(list_body_lines(document), source)
+    entries = read_outline_entries(document, build_grammar_settings(), _MAX_ENTRY_CHARS)
+    places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), source)
     front_matter = read_front_matter(source)
     own_words = [entry.words for entry in entries if entry.is_work]
     own_words += (place.line.text for place in places if place.level == 1)
@@ -109,7 +113,7 @@ def find_awaited_plans(source: str) -> list[str]:
     return [name for name in dict.fromkeys(names) if name not in own_names][:MAX_AWAITED_PLANS]
 
 
-def _extract_dependency_text(place: PlacedLine, source: str) -> str:
+def _extract_dependency_text(place: LineWithAncestors, source: str) -> str:
     """Return what a line such as "Depends on: …", or a line under such a heading, names. It is empty for any
     other line.
     """
@@ -120,7 +124,7 @@ def _extract_dependency_text(place: PlacedLine, source: str) -> str:
     ):
         return ""
     lines = [cell.line for cell in place.cells if not columns.is_dependency_cell(cell)]
-    words = " : ".join(render_visible_line(line, source) for line in lines or [place.line])
+    words = " : ".join(render_line_as_plain_text(line, source) for line in lines or [place.line])
     label, _, value = words.partition(":")
     if _DEPENDS_ON_LABEL.fullmatch(normalize_words(label)):
         return (
@@ -138,7 +142,7 @@ def _extract_dependency_text(place: PlacedLine, source: str) -> str:
 
 def _list_plan_names(words: str) -> Iterator[str]:
     """Yield the names of plans in ``words``, each with its repository if one is written before it."""
-    for part in re.split(r"[,;:()\[\]\"']", expand_id_lists(words[:1_000])):
+    for part in re.split(r"[,;:()\[\]\"']", expand_abbreviated_id_lists(words[:1_000])):
         for match in _PLAN_NAME.finditer(part):
             if _NON_PLAN_PREFIX.match(match["name"].rpartition("/")[2]):
                 continue

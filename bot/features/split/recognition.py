@@ -19,7 +19,7 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclared, Origin, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
 from bot.record.payload import Received
 from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -145,7 +145,7 @@ def list_part_facts(
     by = Provenance(own_user, "ecos", Permission.TRIAGE)
     blockers = (Link(part, Relation.DEPENDS_ON, blocker) for blocker in part_found.needs)
     declared = (
-        LinkDeclared(link, Origin(part), by, now)
+        LinkAddedByCommand(link, Origin(part), by, now)
         for link in (Link(part, Relation.PART_OF, plan), *blockers)
         if link.target != part and link.target.repo in state.repositories
         if may_readers_know_if_reachable(state, link.target.repo, part.repo)

@@ -9,10 +9,10 @@ from bot.features.split.dependencies.links import sync_dependency_links
 from bot.features.split.facts import (
     SPLIT_ISSUES,
     SPLITS,
-    Part,
     PartLinked,
     Split,
     SplitEnded,
+    SplitPart,
     SplitUndone,
     hide_local_login,
 )
@@ -30,9 +30,9 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclared, LinkDeclined, Origin
+from bot.record.link import Link, LinkAddedByCommand, LinkDeclinedByCommand, Origin
 from bot.record.payload import Received
-from bot.state.feature_tables.approvals import EDITS, Approval, TextApproved
+from bot.state.feature_tables.approvals import EDITS, AgentWorkApproval, TextApproved
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -83,7 +83,7 @@ def decide_split_advanced(inbound: Inbound, situation: Situation) -> Decision:
     if split.undone:  # the lines of a closed issue are open again
         closed_items = filter(None, (part.item for part in split.parts if part.closed))
         facts += (
-            LinkDeclined(Link(closed_item, Relation.PART_OF, plan), split.undone)
+            LinkDeclinedByCommand(Link(closed_item, Relation.PART_OF, plan), split.undone)
             for closed_item in closed_items
         )
     dependency_facts = [*sync_dependency_links(split, situation)]
@@ -95,7 +95,7 @@ def decide_split_advanced(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _list_link_facts(
-    plan: IssueId, split: Split, part: Part, situation: Situation
+    plan: IssueId, split: Split, part: SplitPart, situation: Situation
 ) -> Iterator[Fact]:
     """Yield the facts that link a newly filed ``part`` to its plan and its blockers, and approve its text for agents.
 
@@ -110,12 +110,12 @@ def _list_link_facts(
     blockers = (*earlier_issues, *(item for item in part.waits_for if item in state.items))
     links = (Link(new_issue, Relation.DEPENDS_ON, blocker) for blocker in blockers)
     for link in (Link(new_issue, Relation.PART_OF, plan), *links):
-        yield LinkDeclared(link, Origin(new_issue), by, situation.now)
+        yield LinkAddedByCommand(link, Origin(new_issue), by, situation.now)
     existed_before = new_issue in SPLIT_ISSUES.of(
         state
     )  # its text may differ from the approved one
     if new_issue not in EDITS.of(state) and not split.undone and not existed_before:
-        yield TextApproved(new_issue, Approval(Actor(by.by, by.login), situation.now))
+        yield TextApproved(new_issue, AgentWorkApproval(Actor(by.by, by.login), situation.now))
     yield PartLinked(plan, part.key, new_issue)
 
 

@@ -21,10 +21,10 @@ from bot.features.split.lookups import SplitLookups
 from bot.features.split.outdated.section import add_outdated_section
 from bot.features.split.wish import read_wish
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.part_titles import log_part_matches
-from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.vocabulary import DraftId
 
 
@@ -34,11 +34,11 @@ class SplitRunner(DraftRunner):
     purpose = DraftPurpose.SPLIT
     further_purposes = ()
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._lookups: dict[DraftId, SplitLookups] = {}
 
-    def _watch_requests(self) -> Signal:
+    def _watch_requests(self) -> WakeSignal:
         return self._context.watch_state(SPLITS.of, super()._watch_requests())
 
     def _may_begin_draft(self, draft: Draft) -> bool:
@@ -103,7 +103,7 @@ class SplitRunner(DraftRunner):
                 draft_id, item, BRIEF_STEP, strict_json.serialize_brief(new_brief), stands
             )
         draft, brief = self._require_draft_and_brief(draft_id)
-        finished = Finished((), DraftEngine.TEMPLATE, fault=CrewFault.UNAPPROVED)
+        finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
         if brief.text:
             finished = await self._run_crew(draft_id, partial(lookups.answer_question, brief))

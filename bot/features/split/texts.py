@@ -11,7 +11,7 @@ from bot.crews.proposal import (
 )
 from bot.features.drafts.messages import WishNeedsModel
 from bot.features.split.comment import join_field_names
-from bot.features.split.facts import SPLITS, Part
+from bot.features.split.facts import SPLITS, SplitPart
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
@@ -26,7 +26,7 @@ TEXTS = MessageTemplates(__file__)
 
 
 @dataclass(frozen=True, slots=True)
-class Mistake:
+class SplitMistake:
     """One reason why the proposal of a split cannot be approved."""
 
     key: str
@@ -45,7 +45,7 @@ class SplitRefused(Message):
     failed: ClassVar[bool] = True
 
     draft: DraftId
-    mistakes: tuple[Mistake, ...]
+    mistakes: tuple[SplitMistake, ...]
 
 
 @kind("split-not-begun")
@@ -73,7 +73,7 @@ class SplitReported(Message):
     waits: ClassVar[bool] = True
 
     draft: DraftId
-    parts: tuple[Part, ...]
+    parts: tuple[SplitPart, ...]
     undone: bool = False
     untracked: bool = False
     """Whether the plan is not a master issue."""

@@ -41,9 +41,9 @@ from bot.state.visibility import may_readers_know
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import Mention, find_line_mentions, parse_reference
+from bot.text.mentions import ItemMention, find_line_mentions, parse_single_item_reference
 from bot.text.plain import sanitize_quotation, to_plain_line
-from bot.text.relations import Grammar
+from bot.text.relations import GrammarSettings
 from bot.text.skills import normalize_skill_name
 from bot.text.tfidf import TfidfIndex, count_terms
 from bot.vocabulary import FactId, IssueId, RepoId, RepoName
@@ -68,7 +68,7 @@ _LIST_ITEM = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
 _REPOSITORY_WORD = r"(?:repo|repository|dépôt)"
 
 
-class Flaw(StrEnum):
+class ProposalFlaw(StrEnum):
     """The kind of problem that a proposed issue, or a line that no issue covers, can have."""
 
     MALFORMED = "malformed"
@@ -103,7 +103,7 @@ class ProposalProblem:
 
     key: str
     """The key of the issue, if that key is valid, or the id of an uncovered line."""
-    flaw: Flaw
+    flaw: ProposalFlaw
     item: IssueId | None = None
     """The existing item that the issue repeats, or that would wait for it."""
 
@@ -158,16 +158,16 @@ def verify_proposal(
     If ``by_model`` is false, issues need no quote and no acceptance criteria, and may have links and repeat
     existing work.
     """
-    verifier = _Verifier(proposal, brief, audience, by_model, findings or LookupFindings())
+    verifier = _ProposalVerifier(proposal, brief, audience, by_model, findings or LookupFindings())
     valid_issues = dict[str, CheckedIssue]()
     problems = list[ProposalProblem]()
     key_counts = Counter(issue.key for issue in proposal.issues)
     for position, issue in enumerate(proposal.issues):
         key = issue.key if _ISSUE_KEY.fullmatch(issue.key) else ""
         if position >= MAX_PROPOSED_ISSUES:
-            problems.append(ProposalProblem(key, Flaw.TOO_MANY))
+            problems.append(ProposalProblem(key, ProposalFlaw.TOO_MANY))
         elif not key or key_counts[key] > 1:
-            problems.append(ProposalProblem(key, Flaw.MALFORMED))
+            problems.append(ProposalProblem(key, ProposalFlaw.MALFORMED))
         elif issue_problems := [*verifier.find_problems(issue)]:
             problems += issue_problems
         else:
@@ -185,7 +185,7 @@ def verify_proposal(
         for key in valid_issues
         if any(key in _collect_transitive_needs(need, needed_keys) for need in needed_keys[key])
     ]
-    problems += (ProposalProblem(key, Flaw.CYCLE) for key in cyclic_keys)
+    problems += (ProposalProblem(key, ProposalFlaw.CYCLE) for key in cyclic_keys)
     acyclic_issues = {
         key: checked for key, checked in valid_issues.items() if key not in cyclic_keys
     }
@@ -202,7 +202,7 @@ def verify_proposal(
         for entry in left_out
         if by_model and not (entry.why or entry.line in attempted_lines)
     )
-    problems += (ProposalProblem(line, Flaw.UNCOVERED) for line in unexplained)
+    problems += (ProposalProblem(line, ProposalFlaw.UNCOVERED) for line in unexplained)
     dependencies = tuple(
         replace(dependency, why=verifier.sanitize_reason(dependency.why))
         for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
@@ -283,11 +283,11 @@ def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | N
 
 def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
     """Return the item that ``written_name`` means, or None if there is none or the readers may not see it."""
-    mention = parse_reference(written_name.strip(), 0, _get_mention_grammar(audience))
+    mention = parse_single_item_reference(written_name.strip(), 0, _get_mention_grammar(audience))
     return _resolve_mention(mention, audience) if mention else None
 
 
-def _resolve_mention(mention: Mention, audience: Audience) -> IssueId | None:
+def _resolve_mention(mention: ItemMention, audience: Audience) -> IssueId | None:
     """Return the item that ``mention`` means, or None if it is unknown or the readers may not see it."""
     target = name_lookup.look_up_mention(mention, audience.where, audience.state)
     is_visible = (
@@ -298,12 +298,12 @@ def _resolve_mention(mention: Mention, audience: Audience) -> IssueId | None:
     return target[1] if target and is_visible else None
 
 
-def _get_mention_grammar(audience: Audience) -> Grammar:
+def _get_mention_grammar(audience: Audience) -> GrammarSettings:
     assert audience.state.app is not None, "no draft is made before ecos knows its account"
     return name_lookup.get_thread_grammar(audience.state, audience.state.app, audience.where)
 
 
-class _Verifier:
+class _ProposalVerifier:
     """Checks the issues of one proposal against the plan, the state, and what their readers may see."""
 
     def __init__(
@@ -347,12 +347,12 @@ class _Verifier:
         if item is None or (
             repo is not None and not may_readers_know(self._state, item.repo, repo)
         ):
-            return ProposalProblem(key, Flaw.UNKNOWN_ITEM)
+            return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM)
         if self._brief.target in {
             item,
             *find_reachable(item, self._audience.work.list_awaited_items),
         }:
-            return ProposalProblem(key, Flaw.CYCLE, item)
+            return ProposalProblem(key, ProposalFlaw.CYCLE, item)
         return None
 
     def inherit_blockers_of_dropped(
@@ -368,7 +368,11 @@ class _Verifier:
         dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
         absent = {key: issue.needs[:MAX_NEEDS_PER_ISSUE] for key, issue in dropped.items()}
         for problem in problems:
-            if problem.flaw is Flaw.DUPLICATE and problem.item and audience.is_open(problem.item):
+            if (
+                problem.flaw is ProposalFlaw.DUPLICATE
+                and problem.item
+                and audience.is_open(problem.item)
+            ):
                 absent[problem.key] += (str(audience.render_short_name(problem.item)),)
         inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
         heirs: dict[str, CheckedIssue] = {}
@@ -486,10 +490,10 @@ class _Verifier:
                     item = other
                     counts = other.repo == checked.repo or other in work
                 if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
-                    yield ProposalProblem(checked.issue.key, Flaw.DUPLICATE, item)
+                    yield ProposalProblem(checked.issue.key, ProposalFlaw.DUPLICATE, item)
                     break
 
-    def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[Flaw]:
+    def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[ProposalFlaw]:
         """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""
         sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
         limits = (
@@ -499,21 +503,21 @@ class _Verifier:
             MAX_NEEDS_PER_ISSUE,
         )
         if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
-            yield Flaw.TOO_LONG
+            yield ProposalFlaw.TOO_LONG
             return
         if not (
             issue.title.strip()
             and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)
         ):
-            yield Flaw.MALFORMED
+            yield ProposalFlaw.MALFORMED
         if self._by_model and not self._is_quote_from_plan(issue.quote):
-            yield Flaw.NO_QUOTE
+            yield ProposalFlaw.NO_QUOTE
         if self._by_model and not _LIST_ITEM.search(issue.body):
-            yield Flaw.NO_CRITERIA
+            yield ProposalFlaw.NO_CRITERIA
         repo = resolve_repository_name(issue.repository, self._audience)
         destination_audience = self._audience
         if repo is None or repo not in self._destinations:
-            yield Flaw.REPOSITORY
+            yield ProposalFlaw.REPOSITORY
         else:
             repository = self._state.repositories[repo].snapshot
             destination_audience = Audience(
@@ -529,35 +533,35 @@ class _Verifier:
             return True
         return any(words == normalize_to_words(line.words) for line in self._brief.theory)
 
-    def _find_text_flaws(self, text: str, destination_audience: Audience) -> Iterator[Flaw]:
+    def _find_text_flaws(self, text: str, destination_audience: Audience) -> Iterator[ProposalFlaw]:
         """Yield the flaws of one text of an issue, such as mentions, commands, unknown links and hidden names.
 
         ``destination_audience`` is the issue's readers once it is filed.
         """
         prose, links, has_hidden_parts = read_rendered_markdown(text)
         if has_hidden_parts or strip_invisible_characters(text) != text:
-            yield Flaw.MARKUP
+            yield ProposalFlaw.MARKUP
         if _MENTION.search(prose):
-            yield Flaw.MENTION
+            yield ProposalFlaw.MENTION
         slug = self._state.app.slug if self._state.app else "ecos"
         if any(is_addressed_to_bot(line, slug) for line in f"{text}\n{prose}".splitlines()):
-            yield Flaw.COMMAND
+            yield ProposalFlaw.COMMAND
         addresses = {*links, *find_urls(prose), *find_downloaded_urls(text)}
         if self._by_model and not addresses <= find_urls(self._quotable_text):
-            yield Flaw.ADDRESS
+            yield ProposalFlaw.ADDRESS
         if not self._are_references_valid(text, prose, destination_audience):
-            yield Flaw.UNKNOWN_ITEM
+            yield ProposalFlaw.UNKNOWN_ITEM
         if any(
             self._reveals_hidden_repo(f"{text}\n{prose}", hidden_repo)
             for hidden_repo in self._list_hidden_repos(destination_audience)
         ):
-            yield Flaw.HIDDEN_NAME
+            yield ProposalFlaw.HIDDEN_NAME
         repos = {
             self._brief.target.repo,
             *([destination_audience.where.id] if destination_audience.where else ()),
         }
         if any(self._quotes_private_code(text, repo) for repo in repos):
-            yield Flaw.PRIVATE_CODE
+            yield ProposalFlaw.PRIVATE_CODE
 
     def _are_references_valid(self, text: str, prose: str, destination_audience: Audience) -> bool:
         """Return whether each reference in ``text`` means the same known item in the proposal and in the filed issue.
@@ -571,11 +575,11 @@ class _Verifier:
             for line in parse_markdown(text).lines
             for sighting in find_line_mentions(line, text, grammar)
         )
-        cited: dict[str, Mention | None] = {
+        cited: dict[str, ItemMention | None] = {
             text[mention.start : mention.end]: mention for mention in mentions
         }
         cited |= {
-            reference: parse_reference(reference, 0, grammar)
+            reference: parse_single_item_reference(reference, 0, grammar)
             for reference in _ITEM_REFERENCE.findall(prose)
         }
         for words, mention in cited.items():

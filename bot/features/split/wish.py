@@ -15,7 +15,7 @@ from bot.crews.proposal import (
     Proposal,
     ProposedDependency,
     ProposedIssue,
-    Wish,
+    SplitInstructions,
 )
 from bot.crews.split.step_order import find_last_proposal
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
@@ -31,7 +31,7 @@ from bot.text.plain import to_plain_line
 from bot.vocabulary import FactId
 
 
-def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
+def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructions | None:
     """Return the instruction that a person gave for ``draft``, with the proposal that it revises, if any.
 
     Return ``None`` if the draft has no wish. Raise ``NoDraft`` if the text of the wish or of the revised
@@ -45,13 +45,13 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
     if not (words := to_plain_line(words, MAX_PROPOSED_BODY_LENGTH)):
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
-        return Wish(words, None, ())
+        return SplitInstructions(words, None, ())
     earlier = OPEN_DRAFTS.of(audience.state).get(draft.revises)
     text = audience.words(earlier.body) if earlier and earlier.body else None
     if earlier is None or text is None:
         raise NoDraft(CrewFault.UNGROUNDED)
     if not all(audience.can_name_repo(cited.item.repo) for cited in earlier.cites):
-        return Wish(words, None, ())
+        return SplitInstructions(words, None, ())
     edited = comment.parse_proposal(text)
     answer = _read_last_planner_answer(earlier, brief, audience)
     quotes = {issue.key: issue.quote for issue in answer.issues}
@@ -76,10 +76,10 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
         ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows
     )
     proposal = Proposal(issues, answer.left_out, dependencies=dependencies)
-    return Wish(words, proposal, tuple(issue.key for issue in unticked))
+    return SplitInstructions(words, proposal, tuple(issue.key for issue in unticked))
 
 
-def get_unticked_titles(wish: Wish | None) -> Mapping[str, str]:
+def get_unticked_titles(wish: SplitInstructions | None) -> Mapping[str, str]:
     """Return the titles of the issues that people unticked in the proposal that ``wish`` revises, by issue key."""
     if wish is None or wish.earlier is None:
         return {}

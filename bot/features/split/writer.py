@@ -18,7 +18,7 @@ from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import (
     CheckedIssue,
-    Flaw,
+    ProposalFlaw,
     ProposalProblem,
     VerifiedProposal,
     drop_issue,
@@ -30,12 +30,12 @@ from bot.features.split.without_model.line_splitter import LineSplitter
 from bot.features.split.wording import find_external_urls, find_urls
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import CrewFault, DraftEngine
+from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.markdown.blocks import find_line_number
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
-from bot.work.listing import read_listing
+from bot.work.listing import build_plan_entry_listing
 
 COMMENT_PADDING = "." * 2_000
 """Filler that stands in for the rest of the comment when ecos checks whether a proposal fits."""
@@ -47,7 +47,7 @@ class RenderedProposal:
 
     text: str | None
     """The Markdown of the proposal, or ``None`` if there is nothing to propose."""
-    engine: DraftEngine
+    engine: DraftAuthorKind
     fault: CrewFault | None
     cites: tuple[IssueId, ...] = ()
     """The items that the text names. The number 0 stands for a repository."""
@@ -79,14 +79,14 @@ def render_proposal(
         signature = "\n\n".join(remarks)
         rendered = replace(writer.render_from_model(verified, signature), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):
-            return replace(rendered, engine=DraftEngine.CREW)
+            return replace(rendered, engine=DraftAuthorKind.CREW)
         if not brief.theory and all(
-            problem.flaw is Flaw.DUPLICATE for problem in verified.problems
+            problem.flaw is ProposalFlaw.DUPLICATE for problem in verified.problems
         ):
-            return replace(rendered, engine=DraftEngine.CREW)
+            return replace(rendered, engine=DraftAuthorKind.CREW)
         fault = CrewFault.TOO_LONG if lines_read and not verified.problems else CrewFault.UNANSWERED
     if brief.wish:  # only a model can meet it
-        return RenderedProposal(None, DraftEngine.TEMPLATE, fault)
+        return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault)
     failure_reason = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
     return replace(writer.render_from_lines(say.by_lines(why=failure_reason or "")), fault=fault)
 
@@ -177,7 +177,7 @@ class _ProposalRenderer:
         """
         assigned_items = {
             item
-            for entry in self._audience.work.list_entries(self._brief.target)
+            for entry in self._audience.work.list_plan_work_entries(self._brief.target)
             for item in entry.items
         }
         work = tuple(
@@ -196,7 +196,7 @@ class _ProposalRenderer:
         audience = self._audience
         lines = (*checked.issue.lines, *checked.skipped_lines)
         starts = {*map(self._start_by_line.get, lines)}
-        listed = read_listing(self._brief.target, audience.work, as_master=True).entries
+        listed = build_plan_entry_listing(self._brief.target, audience.work, as_master=True).entries
         entries = (entry for entry in listed if entry.start in starts)
         extra_blockers = sorted(
             {item for entry in entries for item in entry.requires} - {*checked.waits_for}
@@ -234,7 +234,7 @@ class _ProposalRenderer:
                 find_text_flaw(markdown) is not None
             ):  # it would make each edit of the proposal invalid
                 issues = drop_issue(checked.issue.key, issues, self._audience)
-                problems.append(ProposalProblem(checked.issue.key, Flaw.MARKUP))
+                problems.append(ProposalProblem(checked.issue.key, ProposalFlaw.MARKUP))
         if hold_reasons := [*self._list_reasons_to_hold_plan()]:
             unticked_keys = [checked.issue.key for checked in issues]
         has_verdicts = any(entry.why for entry in verified.left_out)
@@ -263,14 +263,14 @@ class _ProposalRenderer:
                 blockers = (item for checked in issues for item in checked.waits_for)
                 return RenderedProposal(
                     text,
-                    DraftEngine.TEMPLATE,
+                    DraftAuthorKind.TEMPLATE,
                     None,
                     tuple(sorted({*repos, *named_items, *blockers})),
                 )
             if not issues:
                 break
-            problems.append(ProposalProblem(issues.pop().issue.key, Flaw.TOO_MANY))
-        return RenderedProposal(None, DraftEngine.TEMPLATE, None)
+            problems.append(ProposalProblem(issues.pop().issue.key, ProposalFlaw.TOO_MANY))
+        return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
 
     def _warn_of_external_urls(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
         """Yield a remark for each issue whose code has URLs of other machines that are not in the plan."""

@@ -25,7 +25,7 @@ from bot.github.objects import Comment, IssueWithLabels, extract_label_names, pa
 from bot.github.own.seal import find_seal
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Success,
+    CallSuccess,
     fetch_pages_and_classify,
     postpone_or_give_up,
     send_and_classify,
@@ -45,12 +45,17 @@ from bot.github.writes.new_issue import (
 )
 from bot.github.writes.own_comments import build_repository_path
 from bot.github.writes.single_call import skip_if_no_call_planned
-from bot.github.writes.task import Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
-from bot.record.detail import Details, WriteDetail
+from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS, find_taken_reason
@@ -78,7 +83,7 @@ class FilePart(Action):
     repo: RepoId
 
     @property
-    def repositories(self) -> tuple[RepoId, ...]:
+    def required_repositories(self) -> tuple[RepoId, ...]:
         return self.item.repo, self.repo
 
 
@@ -93,17 +98,17 @@ class ClosePart(Action):
     """The repository of the issue. Older logs lack it."""
 
     @property
-    def repositories(self) -> tuple[RepoId, ...]:
+    def required_repositories(self) -> tuple[RepoId, ...]:
         return self.item.repo, self.repo or self.item.repo
 
 
 @kind("part-was-there")
-class PartWasThere(WriteDetail):
+class PartWasThere(WriteOutcomeDetail):
     """Records that the issue already existed on GitHub before this ledger tried to create it."""
 
 
 @kind("part-closed")
-class PartClosed(WriteDetail):
+class PartClosed(WriteOutcomeDetail):
     """Records that ecos closed an issue of a split as not planned."""
 
 
@@ -137,7 +142,9 @@ def _find_split(action: FilePart | ClosePart, state: State) -> Split | None:
     return split if split is not None and split.draft == action.draft else None
 
 
-def _attach_issue_content(task: Task, action: FilePart | ClosePart, audience: Audience) -> Task:
+def _attach_issue_content(
+    task: WriteTask, action: FilePart | ClosePart, audience: Audience
+) -> WriteTask:
     """Return ``task`` aimed at the issue's repository, with the issue's title, labels and body.
 
     The task is returned unchanged if those texts are erased, or may no longer be published in that
@@ -171,7 +178,7 @@ def _attach_issue_content(task: Task, action: FilePart | ClosePart, audience: Au
     )
 
 
-def _prepare_filing(task: Task, action: FilePart, audience: Audience) -> Task:
+def _prepare_filing(task: WriteTask, action: FilePart, audience: Audience) -> WriteTask:
     """Return ``task`` with the issue to create, or unchanged if nothing is to be created.
 
     Nothing is created after an undo, unless an earlier attempt may have created the issue already. Nor is an
@@ -224,7 +231,7 @@ def _is_same_issue(
     return issue.title == title or bool(origin.lines & line_digests)
 
 
-async def _file_unless_present(task: Task) -> WriteResult:
+async def _file_unless_present(task: WriteTask) -> WriteResult:
     """Create the issue, unless GitHub already has it from a split that the ledger lacks."""
     plan = task.plan
     if not isinstance(plan, NewPart) or task.tries.uncertain:
@@ -239,15 +246,15 @@ async def _file_unless_present(task: Task) -> WriteResult:
         listing.build_items_call(task.installation, task.repo), plan.since
     )
     duplicates = await fetch_pages_and_classify(task, call, list_duplicate_numbers)
-    if not isinstance(duplicates, Success):
+    if not isinstance(duplicates, CallSuccess):
         return postpone_or_give_up(task, duplicates)
     if not duplicates.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
     details = Details(IssueFiled(min(duplicates.body)), PartWasThere())
-    return Performed(duplicates.status, already=True, details=details)
+    return WritePerformed(duplicates.status, already=True, details=details)
 
 
-def _prepare_closing(task: Task, action: ClosePart, audience: Audience) -> Task:
+def _prepare_closing(task: WriteTask, action: ClosePart, audience: Audience) -> WriteTask:
     """Return ``task`` with the issue to close as ecos created it, or unchanged if the issue must be left alone."""
     split = _find_split(action, audience.state)
     part = split.get_part(action.key) if split else None
@@ -285,7 +292,7 @@ def _is_in_use(item: IssueId, split: Split, audience: Audience) -> bool:
     return has_lapse_or_hold or find_taken_reason(item, state) is not None or bool(others)
 
 
-async def _close_unless_touched(task: Task) -> WriteResult:
+async def _close_unless_touched(task: WriteTask) -> WriteResult:
     """Close the issue as not planned, unless somebody has edited it, triaged it or commented on it.
 
     The issue is read from GitHub first, since ecos may not have heard of the latest edit or comment.
@@ -296,13 +303,13 @@ async def _close_unless_touched(task: Task) -> WriteResult:
     response = await send_and_classify(
         task, call, lambda body: parse_shape(body, _IssueWithMilestone, "an issue")
     )
-    if not isinstance(response, Success):
+    if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
     issue = response.body
     closed = Details(PartClosed())
     if issue.state == "closed":
         closed_by_ecos = task.tries.uncertain and issue.state_reason == "not_planned"
-        return Performed(
+        return WritePerformed(
             response.status, already=True, details=closed if closed_by_ecos else Details()
         )
     body = strip_hidden_details(strip_sections(issue.body))
@@ -315,20 +322,22 @@ async def _close_unless_touched(task: Task) -> WriteResult:
         has_other_labels or issue.assignees or issue.milestone or issue.state_reason == "reopened"
     )
     if triaged or issue.title != task.plan.title or not is_same_body(body, written):
-        return Performed(response.status, already=True)
+        return WritePerformed(response.status, already=True)
     activity = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", f"{path}/comments"), _parse_activity_comments
     )
-    if not isinstance(activity, Success):
+    if not isinstance(activity, CallSuccess):
         return postpone_or_give_up(task, activity)
     if activity.body:
-        return Performed(response.status, already=True)
+        return WritePerformed(response.status, already=True)
     close_response = await send_and_classify(
         task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED)
     )
-    if not isinstance(close_response, Success):
+    if not isinstance(close_response, CallSuccess):
         return postpone_or_give_up(task, close_response)
-    return Performed(close_response.status, request_id=close_response.request_id, details=closed)
+    return WritePerformed(
+        close_response.status, request_id=close_response.request_id, details=closed
+    )
 
 
 def _parse_activity_comments(body: Any) -> list[Comment]:
@@ -376,7 +385,7 @@ WRITES = (
     WriteKind(
         action=FilePart,
         target=make_item_target("split"),
-        urgency=Urgency.ONCE,
+        urgency=WritePriority.ONCE,
         late_duplicate=LateWriteHarm.TWIN,
         perform=_file_unless_present,
         settle=close_duplicate_issues,
@@ -388,7 +397,7 @@ WRITES = (
     WriteKind(
         action=ClosePart,
         target=make_item_target("split"),
-        urgency=Urgency.ONCE,
+        urgency=WritePriority.ONCE,
         late_duplicate=LateWriteHarm.NONE,
         perform=_close_unless_touched,
         describe=lambda action, log: (

@@ -6,11 +6,11 @@ from bot.state.feature_tables.standing_back import (
     RIVAL,
     SINGLE_ROW_KEY,
     TAKE_OVER,
-    Rival,
+    RivalInstallation,
     TakeOver,
     find_take_over,
 )
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -67,7 +67,7 @@ class TookOver(Fact):
 
 
 def _store_rival(branch: State, fact: StoodBack, index: Index, now: Instant) -> None:
-    RIVAL.put(branch, SINGLE_ROW_KEY, Rival(fact.item, fact.took_over, fact.lot), index)
+    RIVAL.put(branch, SINGLE_ROW_KEY, RivalInstallation(fact.item, fact.took_over, fact.lot), index)
 
 
 def _store_take_over(branch: State, fact: TookOver, index: Index, now: Instant) -> None:
@@ -81,4 +81,4 @@ def _store_take_over(branch: State, fact: TookOver, index: Index, now: Instant) 
     TAKE_OVER.put(branch, SINGLE_ROW_KEY, TakeOver(fact.at, since, fact.displaced), index)
 
 
-FOLDS = (Fold(StoodBack, _store_rival), Fold(TookOver, _store_take_over))
+FOLDS = (FactFold(StoodBack, _store_rival), FactFold(TookOver, _store_take_over))

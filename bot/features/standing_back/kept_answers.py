@@ -18,11 +18,11 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action, React, Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.observed import LATE_COMMAND_AGE, EarlierAnswer, ReadLate
+from bot.record.observed import LATE_COMMAND_AGE, CommandsReadLate, EarlierCommandOutcome
 from bot.record.payload import Received
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import KEPT_ANSWERS, KeptAnswer, is_standing_back
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -120,10 +120,10 @@ def _list_missing_actions(kept_answer: KeptAnswer, situation: Situation) -> Iter
 
     A thread that is muted, or has reached its limit of replies, gets no reply.
     """
-    observation = situation.observed.details.get(ReadLate)
+    observation = situation.observed.details.get(CommandsReadLate)
     item = kept_answer.origin.item
     if observation is None or (
-        observation.earlier is not EarlierAnswer.NONE and not observation.lacks_reaction
+        observation.earlier is not EarlierCommandOutcome.NONE and not observation.lacks_reaction
     ):
         return
     is_muted = get_silence_end(item, situation.known) > situation.now
@@ -141,7 +141,7 @@ def _drop_answer(branch: State, fact: KeptAnswerEnded, index: Index, now: Instan
 
 
 NEEDS = DecisionNeeds(lambda *_: (), ask=_look_for_rivals_answer)
-FOLD = Fold(KeptAnswerEnded, _drop_answer)
+FOLD = FactFold(KeptAnswerEnded, _drop_answer)
 LOG_DESCRIPTIONS = (
     LogDescription(
         KeptAnswerDue,

@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from bot.api.operation import Effect, Handler, HandlerParts, Operation
+from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.messaging.jsonrpc import Nothing
 
 
@@ -14,5 +14,5 @@ def _make_take_over_handler(parts: HandlerParts) -> Handler[Nothing, bool]:
 
 
 TAKE_OVER = Operation(
-    "operator.takeover", Nothing, bool, _make_take_over_handler, Effect.IDEMPOTENT
+    "operator.takeover", Nothing, bool, _make_take_over_handler, OperationEffect.IDEMPOTENT
 )

@@ -11,7 +11,7 @@ from bot.features.standing_back.texts import TakeOverAnnounced
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.standing_back import find_rival, find_take_over
 from bot.vocabulary import Instant
@@ -44,7 +44,7 @@ def decide_take_over(inbound: Inbound, situation: Situation) -> Decision:
     """
     if not isinstance(inbound, TakeOverAsked):
         return EMPTY_DECISION
-    answered = OperatorAnswered(())
+    answered = TerminalCommandAnswered(())
     rival = find_rival(situation.known)
     if rival is None:
         return Decision((answered,))

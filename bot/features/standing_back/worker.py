@@ -6,7 +6,7 @@ from bot.errors import Outage
 from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverFound, TookOver
 from bot.github import changes
 from bot.github.own.rival_detector import MarkSighting, WriterIdentity
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import list_sweeps
 from bot.record.payload import Decided, Received
@@ -40,7 +40,7 @@ class RivalWatcher(FeatureWorker):
             return
         if is_standing_back(context.state):
             context.warn(STANDING_BACK_MESSAGE)
-        sighted = Signal(context.scheduler)
+        sighted = WakeSignal(context.scheduler)
         lookout.start(self._make_identity(), sighted.set)
         failures = 0
         while True:

@@ -7,12 +7,12 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -21,7 +21,7 @@ from bot.vocabulary import Index, Instant, IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class SuggestionVerdict:
     """A person's decision to accept or reject a suggested link between two items."""
 
     item: IssueId
@@ -55,7 +55,9 @@ class SuggestionJudged(Fact):
     provenance: Provenance
 
 
-def _update_transferred_item(verdict: Verdict, old_id: IssueId, new_id: IssueId) -> Verdict:
+def _update_transferred_item(
+    verdict: SuggestionVerdict, old_id: IssueId, new_id: IssueId
+) -> SuggestionVerdict:
     """Return ``verdict`` with the ID of a transferred item replaced by its new ID."""
     if verdict.item == old_id:
         return replace(verdict, item=new_id)
@@ -63,7 +65,11 @@ def _update_transferred_item(verdict: Verdict, old_id: IssueId, new_id: IssueId)
 
 
 VERDICTS = FeatureTable(
-    "verdicts", str, Verdict, lambda _, verdict: verdict.item, moved=_update_transferred_item
+    "verdicts",
+    str,
+    SuggestionVerdict,
+    lambda _, verdict: verdict.item,
+    moved=_update_transferred_item,
 )
 """The latest verdict on each pair of items. A verdict keeps its key when one of its items is transferred."""
 
@@ -80,13 +86,15 @@ def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision
     actor = inbound.by
     provenance = build_submitter_provenance(actor, item.repo, situation)
     if not may_link_items(situation.known, item, get_other_end(link, item)):
-        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if not provenance.right.is_at_least(Permission.TRIAGE):
         refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
-        return Decision((OperatorAnswered((refusal,)),))
+        return Decision((TerminalCommandAnswered((refusal,)),))
     verdict_fact = SuggestionJudged(link, inbound.accepted, provenance)
-    link_facts = (LinkDeclared(link, None, provenance, situation.now),) if inbound.accepted else ()
-    return Decision((verdict_fact, *link_facts, OperatorAnswered(())))
+    link_facts = (
+        (LinkAddedByCommand(link, None, provenance, situation.now),) if inbound.accepted else ()
+    )
+    return Decision((verdict_fact, *link_facts, TerminalCommandAnswered(())))
 
 
 def _list_item_keys(link: Link) -> list[str]:
@@ -95,7 +103,7 @@ def _list_item_keys(link: Link) -> list[str]:
 
 
 def _store_verdict(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
-    verdict = Verdict(fact.link.source, fact.link.target, fact.accepted, now)
+    verdict = SuggestionVerdict(fact.link.source, fact.link.target, fact.accepted, now)
     VERDICTS.put(branch, " ".join(_list_item_keys(fact.link)), verdict, index)
 
 
@@ -110,7 +118,7 @@ DECISION_NEEDS = DecisionNeeds(
     people=lambda inbound, _: (inbound.by,) if isinstance(inbound, SuggestionAnswered) else (),
 )
 """Declares what the decision on an answer needs: both items of the link, and the permission of the person."""
-FOLDS = (Fold(SuggestionJudged, _store_verdict),)
+FOLDS = (FactFold(SuggestionJudged, _store_verdict),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         SuggestionAnswered,

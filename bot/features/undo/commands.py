@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from operator import attrgetter
 from typing import ClassVar
 
-from bot.commands.arguments import Arguments, ArgumentSlot
+from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.canonical import format_item_argument, format_source_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
@@ -27,7 +27,7 @@ from bot.record.link import Link
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import DAY, IssueId, Permission
 
@@ -88,9 +88,9 @@ class Undo(Command):
 
     what: str | None = None
     """If set, only acts with this name, such as "label", are considered."""
-    target: Mention | None = None
+    target: ItemMention | None = None
     """If set, only acts that link this item are considered."""
-    source: Mention | None = None
+    source: ItemMention | None = None
     """The item at which ecos acted. None means the item of the thread."""
 
 
@@ -98,7 +98,7 @@ _LINK_ACT_NAMES = (None, "link", "unlink", "label", "sub-issue", "dependency")
 """The values of ``Undo.what`` that can mean an act on a link, and so can be followed by the link's other item."""
 
 
-def _build_undo_command(arguments: Arguments) -> Undo:
+def _build_undo_command(arguments: ParsedArguments) -> Undo:
     """Build the ``Undo`` command from its parsed arguments.
 
     Only a link has another item, so ``undo split api#7`` means ``undo split from api#7``.

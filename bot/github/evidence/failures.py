@@ -26,7 +26,7 @@ MAX_JOB_LOGS = 5
 # The shapes in ``ci.py`` have the fields that decide a result. These add the texts that explain it.
 
 
-class Annotation(ci.Annotation):
+class DetailedAnnotation(ci.CheckAnnotation):
     path: str | None = None
     start_line: int | None = None
     annotation_level: str | None = None
@@ -34,12 +34,12 @@ class Annotation(ci.Annotation):
     raw_details: str | None = None
 
 
-class _Output(ci.CheckOutput):
+class _DetailedCheckOutput(ci.CheckOutput):
     text: str | None = None
 
 
-class _Check(ci.Check):
-    output: _Output | None = None
+class _DetailedCheck(ci.Check):
+    output: _DetailedCheckOutput | None = None
     details_url: str | None = None
 
 
@@ -48,12 +48,12 @@ class _WorkflowRun(ci.WorkflowRun):
     html_url: str | None = None
 
 
-class _Step(ci.Step):
+class _DetailedStep(ci.WorkflowStep):
     started_at: datetime | None = None
 
 
-class _Job(ci.Job):
-    steps: tuple[_Step, ...] = ()
+class _DetailedJob(ci.WorkflowJob):
+    steps: tuple[_DetailedStep, ...] = ()
     html_url: str | None = None
 
 
@@ -72,10 +72,10 @@ class CiFailure:
     details_url: str | None = None
     check: int | None = None
     """The id of its check run, if it has one."""
-    job: _Job | None = None
+    job: _DetailedJob | None = None
     cancelled: bool = False
     """Whether it was cancelled. In that case it counts as failed only if it ran out of time."""
-    annotations: Sequence[Annotation] = ()
+    annotations: Sequence[DetailedAnnotation] = ()
     log: Sequence[str] = ()
     """The log lines of the step that failed."""
 
@@ -91,7 +91,7 @@ async def fetch_failures(
     have failed.
     """
     checks, runs, statuses = await asyncio.gather(
-        _fetch_list_as_shape(github, ci.build_check_runs_endpoint(commit), _Check),
+        _fetch_list_as_shape(github, ci.build_check_runs_endpoint(commit), _DetailedCheck),
         _fetch_list_as_shape(github, ci.build_commit_workflow_runs_endpoint(commit), _WorkflowRun),
         github.fetch_list(ci.build_statuses_endpoint(commit)),
     )
@@ -145,7 +145,7 @@ async def _fetch_failed_jobs(
     """Fetch the jobs of ``run`` that may have failed. If a failed run has no such job, the run itself is
     returned as the failure.
     """
-    jobs = await _fetch_list_as_shape(github, ci.build_jobs_endpoint(run.id), _Job)
+    jobs = await _fetch_list_as_shape(github, ci.build_jobs_endpoint(run.id), _DetailedJob)
     jobs = [job for job in jobs if _may_have_failed(job.conclusion)]
     run_failed = known_as_failed or run.conclusion != ci.CANCELLED
     if run_failed and not jobs:
@@ -169,7 +169,7 @@ async def _fetch_failed_jobs(
 
 
 def _merge_checks_with_jobs(
-    checks: Sequence[_Check], run_failures: Sequence[CiFailure]
+    checks: Sequence[_DetailedCheck], run_failures: Sequence[CiFailure]
 ) -> list[CiFailure]:
     """Return the checks that may have failed, each with its job, and then the rest of ``run_failures``."""
     jobs = {failure.check: failure for failure in run_failures if failure.check}
@@ -186,8 +186,8 @@ def _merge_checks_with_jobs(
     return [*failures, *jobs.values(), *workflows]
 
 
-def _convert_check_to_failure(check: _Check) -> CiFailure:
-    output = check.output or _Output()
+def _convert_check_to_failure(check: _DetailedCheck) -> CiFailure:
+    output = check.output or _DetailedCheckOutput()
     parts = (output.title, output.summary, output.text)
     return CiFailure(
         RunKind.WORKFLOW if check.app and check.app.is_actions else RunKind.CHECK,
@@ -204,7 +204,7 @@ async def _add_annotations(github: FeedbackReader, failure: CiFailure) -> CiFail
     if failure.check is None:
         return failure
     annotations = await _fetch_list_as_shape(
-        github, ci.build_annotations_endpoint(failure.check), Annotation
+        github, ci.build_annotations_endpoint(failure.check), DetailedAnnotation
     )
     return replace(failure, annotations=annotations)
 
@@ -214,8 +214,8 @@ async def _add_logs(github: FeedbackReader, failures: Sequence[CiFailure]) -> li
 
     The jobs of a matrix often fail alike, so one job for each different failed step is taken first.
     """
-    first_jobs = dict[str | None, _Job]()
-    other_jobs = list[_Job]()
+    first_jobs = dict[str | None, _DetailedJob]()
+    other_jobs = list[_DetailedJob]()
     started_jobs = (failure.job for failure in failures if failure.job and failure.job.steps)
     for job in started_jobs:
         if first_jobs.setdefault(job.failed_step, job) is not job:
@@ -231,7 +231,7 @@ async def _add_logs(github: FeedbackReader, failures: Sequence[CiFailure]) -> li
     ]
 
 
-async def _fetch_step_log(github: FeedbackReader, job: _Job) -> list[str]:
+async def _fetch_step_log(github: FeedbackReader, job: _DetailedJob) -> list[str]:
     """Fetch the lines of the step in which ``job`` failed."""
     log = await github.fetch_log(job.id)
     starts = (step.started_at for step in job.steps if _may_have_failed(step.conclusion))

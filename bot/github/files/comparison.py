@@ -3,7 +3,7 @@
 https://docs.github.com/rest/commits/commits#compare-two-commits
 """
 
-from bot.github.objects import Shape
+from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer, quote_path_segment
 from bot.vocabulary import InstallationId, RepoName
@@ -12,33 +12,33 @@ MAX_COMPARISON_FILES = 300
 """The greatest number of files that GitHub lists for a comparison. It does not say that there are more."""
 
 
-class CommitId(Shape):
+class CommitId(GitHubShape):
     sha: str
 
 
-class PullCommitRange(Shape):
+class PullCommitRange(GitHubShape):
     """The two commits between which a pull request has its changes."""
 
     base: CommitId
     head: CommitId
 
 
-class _Author(Shape):
+class _GitAuthor(GitHubShape):
     name: str = ""
 
 
-class _CommitText(Shape):
+class _CommitText(GitHubShape):
     message: str
-    author: _Author | None = None
+    author: _GitAuthor | None = None
 
 
-class Commit(Shape):
+class ComparedCommit(GitHubShape):
     sha: str
     commit: _CommitText
     parents: tuple[CommitId, ...]
 
 
-class ChangedFile(Shape):
+class ChangedFile(GitHubShape):
     """A file that differs between two commits."""
 
     filename: str
@@ -50,11 +50,11 @@ class ChangedFile(Shape):
     previous_filename: str | None = None
 
 
-class Comparison(Shape):
+class CommitComparison(GitHubShape):
     """The commits and the changed files between two commits."""
 
     total_commits: int
-    commits: tuple[Commit, ...]
+    commits: tuple[ComparedCommit, ...]
     """At most 250 commits, the oldest first."""
     files: tuple[ChangedFile, ...] = ()
 
@@ -82,6 +82,6 @@ def build_comparison_call(
     return Call(installation, "GET", path, etag="")
 
 
-def read_comparison(outcome: Outcome) -> Comparison:
+def read_comparison(outcome: Outcome) -> CommitComparison:
     """Return the commits and changed files of a comparison. Raises Outage."""
-    return parse_answer(outcome, Comparison, "a diff")
+    return parse_answer(outcome, CommitComparison, "a diff")

@@ -6,7 +6,7 @@ https://docs.github.com/rest/repos/contents#get-repository-content
 from base64 import b64decode
 from typing import Any
 
-from bot.github.objects import Shape, build_unexpected_answer_error, parse_shape
+from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import Call, Outcome
 from bot.github.reader import (
     build_repository_path,
@@ -24,7 +24,7 @@ the permission.
 """
 
 
-class _File(Shape):
+class _FileContents(GitHubShape):
     type: str
     encoding: str | None = None
     content: str | None = None
@@ -61,7 +61,7 @@ def decode_file_contents(body: Any) -> bytes | None:
     """
     if isinstance(body, list):
         return None  # a folder has this name
-    file = parse_shape(body, _File, "a file")
+    file = parse_shape(body, _FileContents, "a file")
     if file.type != "file":
         return None
     if file.encoding is None or (file.encoding == "base64" and file.content is None):

@@ -6,7 +6,7 @@ https://docs.github.com/rest/git/trees#get-a-tree. ``contents.py`` reads a singl
 from collections.abc import Mapping, Sequence
 
 from bot.frozen import dataclass
-from bot.github.objects import Shape, build_unexpected_answer_error, parse_shape
+from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, Outcome
 from bot.github.reader import (
     build_repository_path,
@@ -36,23 +36,23 @@ class FileTree:
     """False if GitHub truncated the list, which it does at 100,000 entries."""
 
 
-class _Commit(Shape):
+class _CommitWithSha(GitHubShape):
     sha: str
 
 
-class _TreeEntry(Shape):
+class _TreeEntry(GitHubShape):
     path: str
     mode: str
     type: str
     size: int = 0
 
 
-class _Tree(Shape):
+class _Tree(GitHubShape):
     tree: list[_TreeEntry]
     truncated: bool = False
 
 
-class _Blob(Shape, rename="camel"):
+class _Blob(GitHubShape, rename="camel"):
     text: str | None = None
     is_truncated: bool = False
 
@@ -69,7 +69,7 @@ def read_newest_commit(outcome: Outcome) -> str | None:
     """Return the commit's id; ``None`` if the repository is empty or gone. Raises Outage."""
     if require_answer(outcome, "a commit").status in _NO_COMMIT_STATUSES:
         return None
-    commits = parse_answer(outcome, list[_Commit], "a commit")
+    commits = parse_answer(outcome, list[_CommitWithSha], "a commit")
     return commits[0].sha if commits else None
 
 

@@ -10,13 +10,13 @@ from typing import Any, TypeVar
 
 from bot.errors import Outage
 from bot.github.changes import IssueEvent, Json
-from bot.github.objects import Account, Id, Shape, parse_shape, to_instant
-from bot.github.own.authorship import Authorship, ObservedChange, ObservedText, TrueAuthor
+from bot.github.objects import GitHubAccount, GitHubShape, Id, parse_shape, to_instant
+from bot.github.own.authorship import AuthorshipResolver, ObservedChange, ObservedText, TrueAuthor
 from bot.github.own.rival_detector import MarkSighting, RivalDetector
 from bot.github.own.seal import SEAL_PREFIX, find_seal
 from bot.github.own.write_keys import WriteKeyBuilder, build_edit_key, split_issues_path
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX, read_writer_mark, remove_writer_mark
-from bot.github.thumbs import Reaction
+from bot.github.thumbs import GitHubReaction
 from bot.github.writes.marker import blank_counted_commands_mark
 from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
 from bot.text.section import strip_sections
@@ -37,12 +37,12 @@ _NESTED_FIELDS = frozenset(
 """The fields of answers and webhooks that may contain further objects to attribute."""
 
 
-class _IssueOrComment(Shape):
+class _IssueOrComment(GitHubShape):
     """The fields that an issue and a comment have in common. Only a comment has ``issue_url``."""
 
     id: Id
     created_at: datetime
-    user: Account
+    user: GitHubAccount
     body: str | None = None
     issue_url: str = ""
     closed_at: datetime | None = None
@@ -53,25 +53,25 @@ class _MarkedComment(_IssueOrComment, kw_only=True):
     updated_at: datetime
 
 
-class _Editor(Shape, rename="camel"):
+class _EditorWithId(GitHubShape, rename="camel"):
     database_id: UserId
 
 
-class _Edit(Shape, rename="camel"):
-    editor: _Editor
+class _LastBodyEdit(GitHubShape, rename="camel"):
+    editor: _EditorWithId
     body: str
     last_edited_at: datetime
 
 
-class Attribution:
+class AuthorRewriter:
     """Rewrites GitHub's answers and webhooks so that a bot's account is the author of what ecos did with a
     user's token.
 
     Its methods raise Outage if the journal fails.
     """
 
-    def __init__(self, authorship: Authorship | None = None) -> None:
-        self.authorship = authorship or Authorship()
+    def __init__(self, authorship: AuthorshipResolver | None = None) -> None:
+        self.authorship = authorship or AuthorshipResolver()
         self.write_keys = WriteKeyBuilder(self.authorship.get_repository_key)
         self.rival_detector = RivalDetector()
         self.user: UserId | None = None
@@ -261,7 +261,7 @@ class Attribution:
         Only reactions of the account in use are attributed, since nobody can take back the reaction of
         another account.
         """
-        reaction = _try_parse(json_object, Reaction)
+        reaction = _try_parse(json_object, GitHubReaction)
         location = split_issues_path(path)
         if not (reaction and location and reaction.user and reaction.user.id == self.user):
             return {}
@@ -273,7 +273,7 @@ class Attribution:
 
     def _attribute_edit(self, node: Json) -> Json:
         """Return the change of a GraphQL node's editor if ecos made the last edit."""
-        edit = _try_parse(node, _Edit)
+        edit = _try_parse(node, _LastBodyEdit)
         if edit is None:
             return {}
         edited_at = to_instant(edit.last_edited_at)
@@ -295,7 +295,7 @@ class Attribution:
     def _get_bot_account(self) -> Json:
         """Return the account to show for ecos: the App's once an App has taken over, and otherwise the made-up one."""
         app = self.authorship.state().app
-        if self.user is not None or app is None or app.is_scanning:
+        if self.user is not None or app is None or app.is_accountless_scan:
             return STAND_IN_ACCOUNT
         return STAND_IN_ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
 

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 
 from bot.frozen import dataclass
-from bot.github.own.journal import Journal, PostedText
+from bot.github.own.journal import OwnWriteJournal, PostedText
 from bot.github.own.seal import Seal
 from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import State
@@ -60,13 +60,15 @@ class ObservedChange:
     id: int
 
 
-class Authorship:
+class AuthorshipResolver:
     """Decides with the help of the journal and of seals who really wrote a text or made a change.
 
     Having no ``journal`` means that nothing was written with a token from this data folder.
     """
 
-    def __init__(self, journal: Journal | None = None, state: Callable[[], State] = State) -> None:
+    def __init__(
+        self, journal: OwnWriteJournal | None = None, state: Callable[[], State] = State
+    ) -> None:
         self.journal = journal
         self.state = state
 

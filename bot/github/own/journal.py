@@ -36,7 +36,7 @@ class PostedText:
     repo: str
 
 
-class Journal:
+class OwnWriteJournal:
     """The database of the texts and changes that ecos wrote with a user's token. All methods raise Outage.
 
     ``run`` executes an SQL statement with values. ``fresh_key`` is stored as the key of the seals if there is

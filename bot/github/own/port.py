@@ -6,9 +6,9 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from bot.errors import Outage
-from bot.github.own.attribution import Attribution, find_item_ref, parse_observed_text
-from bot.github.own.authorship import Authorship
-from bot.github.own.journal import Journal
+from bot.github.own.attribution import AuthorRewriter, find_item_ref, parse_observed_text
+from bot.github.own.authorship import AuthorshipResolver
+from bot.github.own.journal import OwnWriteJournal
 from bot.github.own.seal import append_seal
 from bot.github.own.write_keys import split_issues_path
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
@@ -38,7 +38,7 @@ class AttributingGitHub:
     sent gets the writer mark of this installation.
     """
 
-    def __init__(self, github: GitHub, attribution: Attribution) -> None:
+    def __init__(self, github: GitHub, attribution: AuthorRewriter) -> None:
         self._github = github
         self._attribution = attribution
 
@@ -61,7 +61,7 @@ class AttributingGitHub:
             return NoAnswer(str(outage), sent=True)
 
 
-def attribute_outcome(call: Call, outcome: Outcome, attribution: Attribution) -> Outcome:
+def attribute_outcome(call: Call, outcome: Outcome, attribution: AuthorRewriter) -> Outcome:
     """Return ``outcome`` with ecos's writes in its body attributed to a bot's account. Raises Outage if there
     is a journal and it fails.
     """
@@ -77,7 +77,11 @@ class SealingGitHub:
     """
 
     def __init__(
-        self, github: GitHub, attribution: Attribution, journal: Journal, now: Callable[[], Instant]
+        self,
+        github: GitHub,
+        attribution: AuthorRewriter,
+        journal: OwnWriteJournal,
+        now: Callable[[], Instant],
     ) -> None:
         self._github = github
         self._attribution = attribution
@@ -196,7 +200,7 @@ def _add_writer_mark_to_call(call: Call, mark: WriterMark, repo: RepoName) -> Ca
     return replace(call, body={**body, "body": add_writer_mark(body["body"], mark, repo)})
 
 
-def _seal_call(call: Call, authorship: Authorship, sent_at: Instant) -> Call:
+def _seal_call(call: Call, authorship: AuthorshipResolver, sent_at: Instant) -> Call:
     """Return ``call`` with a seal, and a note for readers, below the text that it writes. Other calls are
     returned unchanged.
 

@@ -33,7 +33,7 @@ def build_edit_key(body: str) -> str:
 class WriteKeyBuilder:
     """Builds the keys by which ecos's writes are matched with the events that GitHub shows later.
 
-    ``repository`` returns the key of a repository, as ``Authorship.get_repository_key`` does.
+    ``repository`` returns the key of a repository, as ``AuthorshipResolver.get_repository_key`` does.
     """
 
     def __init__(self, repository: Callable[[RepoName], str]) -> None:

@@ -15,12 +15,12 @@ from hashlib import sha256
 from typing import Any
 
 from bot.errors import BrokenInvariant
-from bot.github.objects import ObjectWithId, Shape, parse_shape
+from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     postpone_or_give_up,
     send_and_classify,
 )
@@ -31,7 +31,13 @@ from bot.github.writes.commit_status import (
 )
 from bot.github.writes.own_comments import build_repository_path
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
 from bot.record.detail import CheckKept, Details
 from bot.vocabulary import RepoId
 
@@ -149,7 +155,7 @@ class CheckRun:
         return _compute_json_digest([*map(astuple, self.annotations)]) if self.annotations else ""
 
 
-async def write_check_run(task: Task) -> WriteResult:
+async def write_check_run(task: WriteTask) -> WriteResult:
     """Write the task's check run, unless an earlier attempt already did."""
     run = _get_planned_check_run(task)
     run_ids_to_clear = run.list_superseded_run_ids() if run.cleared else ()
@@ -160,32 +166,32 @@ async def write_check_run(task: Task) -> WriteResult:
             return postpone_or_give_up(task, cleared)
     if task.tries.uncertain:
         lookup = await _find_up_to_date_run(task)
-        if not isinstance(lookup, Success):
+        if not isinstance(lookup, CallSuccess):
             return postpone_or_give_up(task, lookup)
         if lookup.body is not None:
             return _build_performed_result(task, lookup.body, lookup, already=True)
     elif run.status is not None and (same_status_id := run.find_editable_run_id()) is not None:
         details = run.details | Details(run.build_receipt_detail(same_status_id))
-        return Performed(
+        return WritePerformed(
             0, text=run.compute_digest(), as_of=task.as_of, already=True, details=details
         )
     written = await _edit_or_create_run(task)
-    if not isinstance(written, Success):
+    if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
     return _build_performed_result(task, written.body, written, already=False)
 
 
-async def settle_check_run(task: Task) -> SettleResult:
+async def settle_check_run(task: WriteTask) -> SettleResult:
     """Write the check run again if an older write took effect after it."""
     lookup = await _find_up_to_date_run(task)
-    if not isinstance(lookup, Success):
+    if not isinstance(lookup, CallSuccess):
         return postpone_or_give_up(task, lookup)
     if lookup.body is not None:
-        return Settled()
+        return FinalCheckResult()
     written = await _edit_or_create_run(task)
-    if not isinstance(written, Success):
+    if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
-    return Settled(
+    return FinalCheckResult(
         rewritten=True, text=_get_planned_check_run(task).compute_digest(), as_of=task.as_of
     )
 
@@ -194,11 +200,11 @@ class _ListedCheckRun(ObjectWithId):
     external_id: object = None
 
 
-class _CheckRunPage(Shape):
+class _CheckRunPage(GitHubShape):
     check_runs: list[_ListedCheckRun]
 
 
-async def _find_up_to_date_run(task: Task) -> Success | Denied | RetryLater:
+async def _find_up_to_date_run(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     """Ask GitHub whether the newest check run of this name has the wanted content. The ``body`` of a success
     is its id if so, else None.
     """
@@ -216,13 +222,13 @@ async def _find_up_to_date_run(task: Task) -> Success | Denied | RetryLater:
     lookup = await send_and_classify(
         task, Call(task.installation, "GET", path, query), find_matching_id
     )
-    if isinstance(lookup, Denied) and lookup.status == 422:
+    if isinstance(lookup, PermanentRefusal) and lookup.status == 422:
         # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
-        return Success(lookup.status, None, lookup.at, lookup.request_id)
+        return CallSuccess(lookup.status, None, lookup.at, lookup.request_id)
     return lookup
 
 
-async def _edit_or_create_run(task: Task) -> Success | Denied | RetryLater:
+async def _edit_or_create_run(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     """Edit the check run or create a new one, with all annotations. The ``body`` of a success is the run's id."""
     run = _get_planned_check_run(task)
     if run.status is not None:
@@ -240,7 +246,7 @@ async def _edit_or_create_run(task: Task) -> Success | Denied | RetryLater:
         edited = await send_and_classify(
             task, _build_edit_call(task, editable_id, body), _parse_run_id
         )
-        if not (isinstance(edited, Denied) and edited.status == 404):
+        if not (isinstance(edited, PermanentRefusal) and edited.status == 404):
             return edited
     annotations = [_serialize_annotation(annotation) for annotation in run.annotations]
     batch = annotations[:MAX_ANNOTATIONS_PER_REQUEST]
@@ -252,7 +258,7 @@ async def _edit_or_create_run(task: Task) -> Success | Denied | RetryLater:
     result = await send_and_classify(
         task, Call(task.installation, "POST", path, body=body), _parse_run_id
     )
-    while rest and isinstance(result, Success):
+    while rest and isinstance(result, CallSuccess):
         batch = rest[:MAX_ANNOTATIONS_PER_REQUEST]
         rest = rest[MAX_ANNOTATIONS_PER_REQUEST:]
         next_body = {
@@ -265,7 +271,7 @@ async def _edit_or_create_run(task: Task) -> Success | Denied | RetryLater:
     return result
 
 
-def _build_edit_call(task: Task, run_id: int, body: Mapping[str, Any]) -> Call:
+def _build_edit_call(task: WriteTask, run_id: int, body: Mapping[str, Any]) -> Call:
     path = f"{build_repository_path(task)}/check-runs/{run_id}"
     return Call(task.installation, "PATCH", path, body=body)
 
@@ -286,9 +292,9 @@ def _parse_run_id(body: Any) -> int:
 
 
 def _build_performed_result(
-    task: Task, run_id: int, success: Success, *, already: bool
-) -> Performed:
-    return Performed(
+    task: WriteTask, run_id: int, success: CallSuccess, *, already: bool
+) -> WritePerformed:
+    return WritePerformed(
         success.status,
         text=_get_planned_check_run(task).compute_digest(),
         as_of=task.as_of,
@@ -300,7 +306,7 @@ def _build_performed_result(
     )
 
 
-def _get_planned_check_run(task: Task) -> CheckRun:
+def _get_planned_check_run(task: WriteTask) -> CheckRun:
     if not isinstance(task.plan, CheckRun):
         raise BrokenInvariant(f"{task.id} is no check")
     return task.plan

@@ -14,7 +14,7 @@ from bot.github.limits import is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import build_next_page_call
 from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
-from bot.github.writes.task import GivenUp, Postponed, Task, TimedOutcome
+from bot.github.writes.task import GivenUp, TimedOutcome, WritePostponed, WriteTask
 from bot.vocabulary import Duration, Instant
 
 MIN_RETRY_DELAY = Duration(1_000)
@@ -31,7 +31,7 @@ SUB_ISSUE_COLLISION_MESSAGE = "priority has already been taken"
 
 
 @dataclass(frozen=True, slots=True)
-class Success:
+class CallSuccess:
     """The result of a call that succeeded."""
 
     status: int
@@ -42,7 +42,7 @@ class Success:
 
 
 @dataclass(frozen=True, slots=True)
-class Denied:
+class PermanentRefusal:
     """The result of a call that GitHub refused and would refuse again. Nothing was done."""
 
     status: int
@@ -62,18 +62,18 @@ class RetryLater:
     """Whether the call was a write that may have taken effect, or may still do so."""
 
 
-CallResult = Success | Denied | RetryLater
+CallResult = CallSuccess | PermanentRefusal | RetryLater
 
 
 async def send_and_classify(
-    task: Task, call: Call, read: Callable[[Any], Any] | None = None
+    task: WriteTask, call: Call, read: Callable[[Any], Any] | None = None
 ) -> CallResult:
     """Send one call and classify its outcome. An answer that ``read`` cannot parse counts as an outage."""
     return _classify_and_parse(task, call, await task.send(call), read)
 
 
 async def fetch_pages_and_classify(
-    task: Task, first: Call, read: Callable[[Any], Iterable[Any]]
+    task: WriteTask, first: Call, read: Callable[[Any], Iterable[Any]]
 ) -> CallResult:
     """Fetch a whole list, page by page, and stop at the first failure.
 
@@ -84,7 +84,7 @@ async def fetch_pages_and_classify(
     while True:
         timed_outcome = await task.send(call)
         result = _classify_and_parse(task, call, timed_outcome, read)
-        if not isinstance(result, Success):
+        if not isinstance(result, CallSuccess):
             return result
         entries += result.body
         next_call = build_next_page_call(call, timed_outcome.outcome)
@@ -94,13 +94,13 @@ async def fetch_pages_and_classify(
 
 
 def _classify_and_parse(
-    task: Task, call: Call, timed_outcome: TimedOutcome, read: Callable[[Any], Any] | None
+    task: WriteTask, call: Call, timed_outcome: TimedOutcome, read: Callable[[Any], Any] | None
 ) -> CallResult:
     """Classify an outcome, and parse the body of a success with ``read``. A body that cannot be parsed leads
     to a retry.
     """
     result = classify_outcome(call, timed_outcome, task.tries.failure_count)
-    if read is None or not isinstance(result, Success):
+    if read is None or not isinstance(result, CallSuccess):
         return result
     try:
         return replace(result, body=read(result.body))
@@ -143,7 +143,7 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
                 uncertain=False,
             )
         case GitHubAnswer(status, headers, body) if 200 <= status < 300:
-            return Success(status, body, answered_at, headers.get("x-github-request-id"))
+            return CallSuccess(status, body, answered_at, headers.get("x-github-request-id"))
         case GitHubAnswer(status) as answer if status >= 500 or status == 408:
             return RetryLater(
                 _describe_failed_answer(answer), answered_at, retry_at, uncertain=call.is_write
@@ -158,7 +158,7 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
                 _describe_failed_answer(answer), answered_at, retry_at, uncertain=False
             )
         case GitHubAnswer(status, headers) as answer:
-            return Denied(
+            return PermanentRefusal(
                 status,
                 _describe_failed_answer(answer),
                 answered_at,
@@ -199,20 +199,22 @@ def compute_retry_delay(shortest: Duration, tries: int) -> Duration:
     return Duration(compute_backoff(shortest, tries, MAX_RETRY_DELAY))
 
 
-def postpone_or_give_up(task: Task, result: Denied | RetryLater) -> Postponed | GivenUp:
+def postpone_or_give_up(
+    task: WriteTask, result: PermanentRefusal | RetryLater
+) -> WritePostponed | GivenUp:
     """End a failed attempt: give the action up after a refusal or a long outage, and otherwise postpone it.
 
     What earlier attempts may have left on GitHub stays uncertain.
     """
     match result:
-        case Denied(status, reason):
+        case PermanentRefusal(status, reason):
             return GivenUp(reason, task.tries.uncertain, status)
         case RetryLater(reason, failed_at, retry_at, uncertain):
             is_uncertain = uncertain or task.tries.uncertain
             begun = task.tries.failing_since
             if begun is not None and failed_at - begun >= MAX_OUTAGE_DURATION:
                 return GivenUp(f"outage: {reason}", is_uncertain)
-            return Postponed(reason, retry_at, is_uncertain)
+            return WritePostponed(reason, retry_at, is_uncertain)
 
 
 def _describe_failed_answer(answer: GitHubAnswer) -> str:

@@ -10,17 +10,17 @@ https://docs.github.com/rest/commits/statuses
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from bot.github.objects import ObjectWithId, Shape, parse_shape
+from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     fetch_pages_and_classify,
     send_and_classify,
 )
 from bot.github.writes.own_comments import build_repository_path
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 from bot.text.plain import truncate_line
 
 MAX_DESCRIPTION_LENGTH = 140
@@ -51,20 +51,20 @@ class CommitStatus:
         return cls(context, state, truncate_line(line, MAX_DESCRIPTION_LENGTH), address)
 
 
-class _Status(ObjectWithId):
+class _PostedCommitStatus(ObjectWithId):
     context: str
     state: str
     description: str | None = None
     target_url: str | None = None
 
 
-class _CombinedStatus(Shape):
-    statuses: list[_Status]
+class _CombinedStatus(GitHubShape):
+    statuses: list[_PostedCommitStatus]
 
 
 async def find_up_to_date_status(
-    task: Task, commit: str, wanted: CommitStatus
-) -> Success | Denied | RetryLater:
+    task: WriteTask, commit: str, wanted: CommitStatus
+) -> CallSuccess | PermanentRefusal | RetryLater:
     """Ask GitHub whether the newest status of this context is the ``wanted`` one. The ``body`` of a success
     is its id if so, else None.
     """
@@ -80,19 +80,19 @@ async def find_up_to_date_status(
     lookup = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", path, (("per_page", "100"),)), list_matching_ids
     )
-    if isinstance(lookup, Denied) and lookup.status in (404, 422):
+    if isinstance(lookup, PermanentRefusal) and lookup.status in (404, 422):
         # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
-        return Success(lookup.status, None, lookup.at, lookup.request_id)
+        return CallSuccess(lookup.status, None, lookup.at, lookup.request_id)
     return (
         replace(lookup, body=max(lookup.body, default=None))
-        if isinstance(lookup, Success)
+        if isinstance(lookup, CallSuccess)
         else lookup
     )
 
 
 async def write_commit_status(
-    task: Task, commit: str, status: CommitStatus
-) -> Success | Denied | RetryLater:
+    task: WriteTask, commit: str, status: CommitStatus
+) -> CallSuccess | PermanentRefusal | RetryLater:
     """Create ``status`` on ``commit``. The ``body`` of a success is the id of the new status."""
     path = f"{build_repository_path(task)}/statuses/{commit}"
     call = Call(task.installation, "POST", path, body=asdict(status))

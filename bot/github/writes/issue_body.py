@@ -12,33 +12,35 @@ from typing import Any
 from bot.errors import Outage
 from bot.github.objects import parse_shape
 from bot.github.port import Call
-from bot.github.reader import Issue
-from bot.github.writes.classify import Denied, RetryLater, Success, send_and_classify
+from bot.github.reader import RestIssue
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, send_and_classify
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 
 MAX_BODY_CODE_POINTS = 65_536
 """The greatest number of code points that GitHub accepts in one body."""
 
 
-async def fetch_issue_body(task: Task) -> Success | Denied | RetryLater:
+async def fetch_issue_body(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     """Fetch the body of the action's item. An empty body is returned as ``""``."""
     call = Call(task.installation, "GET", build_thread_path(task))
     return await send_and_classify(task, call, partial(_parse_issue_body, task))
 
 
-async def write_issue_body(task: Task, body: str) -> Success | Denied | RetryLater:
+async def write_issue_body(
+    task: WriteTask, body: str
+) -> CallSuccess | PermanentRefusal | RetryLater:
     return await send_and_classify(
         task, Call(task.installation, "PATCH", build_thread_path(task), body={"body": body})
     )
 
 
-def _parse_issue_body(task: Task, answer: Any) -> str:
+def _parse_issue_body(task: WriteTask, answer: Any) -> str:
     """Return the body of the issue in ``answer``. Raises Outage if that is another issue than the task's.
 
     GitHub redirects reads of a transferred issue, but not writes.
     """
-    issue = parse_shape(answer, Issue, "an issue")
+    issue = parse_shape(answer, RestIssue, "an issue")
     repository_url = issue.repository_url.casefold()
     is_same_repository = repository_url.endswith(f"/{task.repo.owner}/{task.repo.name}".casefold())
     if not is_same_repository or issue.number != task.action.item.number:

@@ -7,18 +7,25 @@ from typing import Any
 from urllib.parse import quote
 
 from bot.frozen import dataclass
-from bot.github.objects import Shape, extract_label_names, parse_shape
+from bot.github.objects import GitHubShape, extract_label_names, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     postpone_or_give_up,
     send_and_classify,
 )
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
+from bot.github.writes.task import (
+    FinalCheckResult,
+    GivenUp,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
 from bot.record.payload import Done
 
 _GONE_STATUSES = (404, 410)
@@ -41,7 +48,7 @@ def is_own_label_present(receipt: Done) -> bool | None:
     return None if receipt.already else False
 
 
-async def write_label(task: Task) -> WriteResult:
+async def write_label(task: WriteTask) -> WriteResult:
     """Add or remove the task's label. The former label is removed first.
 
     The receipt's ``text`` is the label if ecos added it, and is absent if the label was removed. ``already``
@@ -51,19 +58,19 @@ async def write_label(task: Task) -> WriteResult:
     if label.former is not None:
         removal = await _remove_label(task, label.former)
         if isinstance(removal, RetryLater) or (
-            isinstance(removal, Denied) and removal.status not in _GONE_STATUSES
+            isinstance(removal, PermanentRefusal) and removal.status not in _GONE_STATUSES
         ):
             return postpone_or_give_up(task, removal)
         if label.name is None:
-            return Performed(200, as_of=task.as_of, request_id=removal.request_id)
+            return WritePerformed(200, as_of=task.as_of, request_id=removal.request_id)
     if label.name is None:
         return _give_up_without_label(task)
     if task.present:
         current_labels = await _fetch_labels(task)
-        if isinstance(current_labels, Denied | RetryLater):
+        if isinstance(current_labels, PermanentRefusal | RetryLater):
             return postpone_or_give_up(task, current_labels)
         if _has_label(label.name, current_labels):
-            return Performed(
+            return WritePerformed(
                 200,
                 text=label.name if task.tries.uncertain else None,
                 as_of=task.as_of,
@@ -72,10 +79,10 @@ async def write_label(task: Task) -> WriteResult:
             )
     result = await _add_or_remove_label(task, label.name)
     if isinstance(result, RetryLater) or (
-        isinstance(result, Denied) and not _is_already_removed(task, result)
+        isinstance(result, PermanentRefusal) and not _is_already_removed(task, result)
     ):
         return postpone_or_give_up(task, result)
-    return Performed(
+    return WritePerformed(
         result.status,
         text=label.name if task.present else None,
         as_of=task.as_of,
@@ -84,35 +91,35 @@ async def write_label(task: Task) -> WriteResult:
     )
 
 
-async def settle_label(task: Task) -> SettleResult:
+async def settle_label(task: WriteTask) -> SettleResult:
     """Check the label once more after a write, and add or remove it again if a late write has undone the change."""
     label = _get_label_plan(task).name
     if label is None:
         return _give_up_without_label(task)
     if task.present:
         current_labels = await _fetch_labels(task)
-        if isinstance(current_labels, Denied | RetryLater):
+        if isinstance(current_labels, PermanentRefusal | RetryLater):
             return postpone_or_give_up(task, current_labels)
         if _has_label(label, current_labels):
-            return Settled()
+            return FinalCheckResult()
     result = await _add_or_remove_label(task, label)
     match result:
-        case Success():
+        case CallSuccess():
             text = label if task.present else None
-            return Settled(rewritten=True, text=text, as_of=task.as_of)
-        case Denied() if _is_already_removed(task, result):
-            return Settled()
+            return FinalCheckResult(rewritten=True, text=text, as_of=task.as_of)
+        case PermanentRefusal() if _is_already_removed(task, result):
+            return FinalCheckResult()
         case _:
             return postpone_or_give_up(task, result)
 
 
-async def _fetch_labels(task: Task) -> Success | Denied | RetryLater:
+async def _fetch_labels(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     # Read the item itself and not the list of its labels, since lists lag behind.
     call = Call(task.installation, "GET", build_thread_path(task))
     return await send_and_classify(task, call, _parse_label_names)
 
 
-class _Issue(Shape):
+class _LabeledIssue(GitHubShape):
     labels: list[object]
 
 
@@ -120,15 +127,17 @@ def _parse_label_names(body: Any) -> frozenset[str]:
     """Return the issue's label names without case, as GitHub compares them. Raises Outage if ``body`` is not
     an issue.
     """
-    labels = parse_shape(body, _Issue, "an issue").labels
+    labels = parse_shape(body, _LabeledIssue, "an issue").labels
     return frozenset(name.casefold() for name in extract_label_names(labels))
 
 
-def _has_label(label: str, current_labels: Success) -> bool:
+def _has_label(label: str, current_labels: CallSuccess) -> bool:
     return label.casefold() in current_labels.body
 
 
-async def _add_or_remove_label(task: Task, label: str) -> Success | Denied | RetryLater:
+async def _add_or_remove_label(
+    task: WriteTask, label: str
+) -> CallSuccess | PermanentRefusal | RetryLater:
     if not task.present:
         return await _remove_label(task, label)
     labels = f"{build_thread_path(task)}/labels"
@@ -137,22 +146,22 @@ async def _add_or_remove_label(task: Task, label: str) -> Success | Denied | Ret
     )
 
 
-async def _remove_label(task: Task, label: str) -> Success | Denied | RetryLater:
+async def _remove_label(task: WriteTask, label: str) -> CallSuccess | PermanentRefusal | RetryLater:
     path = f"{build_thread_path(task)}/labels/{quote(label, safe='')}"
     return await send_and_classify(task, Call(task.installation, "DELETE", path))
 
 
-def _is_already_removed(task: Task, denied: Denied) -> bool:
+def _is_already_removed(task: WriteTask, denied: PermanentRefusal) -> bool:
     """Return whether the task removes a label and the refusal means that the label is gone already."""
     return not task.present and denied.status in _GONE_STATUSES
 
 
-def _get_label_plan(task: Task) -> Label:
+def _get_label_plan(task: WriteTask) -> Label:
     assert isinstance(task.plan, Label), "no other aspect is written here"
     return task.plan
 
 
-def _give_up_without_label(task: Task) -> GivenUp:
+def _give_up_without_label(task: WriteTask) -> GivenUp:
     """Give the action up because it has no label. The policy may have dropped its label since the action was
     decided.
     """

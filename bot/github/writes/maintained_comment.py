@@ -12,9 +12,9 @@ from collections.abc import Awaitable, Callable
 
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     postpone_or_give_up,
     send_and_classify,
 )
@@ -41,15 +41,21 @@ from bot.github.writes.retry_timing import (
     compute_settle_time,
     postpone_if_too_soon,
 )
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
-from bot.record.action import Aspect, Refresh
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.record.action import Aspect, RefreshItemAspect
 
-FollowUpStep = Callable[[Task, WriteResult, Found], Awaitable[WriteResult]]
+FollowUpStep = Callable[[WriteTask, WriteResult, Found], Awaitable[WriteResult]]
 """A further step after the write. It gets the task, the result, and the comments as they were before the write."""
 
 
 async def update_maintained_comment(
-    task: Task, follow_up: FollowUpStep | None = None
+    task: WriteTask, follow_up: FollowUpStep | None = None
 ) -> WriteResult:
     """Write ``task.text`` into the comment that ecos maintains, or delete that comment if the text is None."""
     existing = await _fetch_existing_comments(task)
@@ -61,7 +67,7 @@ async def update_maintained_comment(
         return postpone_or_give_up(task, removed)
     duplicates_removed = 0 if task.anew else removed.count
     if _is_up_to_date(task, comment):
-        result: WriteResult = Performed(
+        result: WriteResult = WritePerformed(
             200,
             comment=comment.id if comment else None,
             text=_compute_text_digest(task),
@@ -77,7 +83,7 @@ async def update_maintained_comment(
     return await follow_up(task, result, existing) if follow_up else result
 
 
-async def settle_maintained_comment(task: Task) -> SettleResult:
+async def settle_maintained_comment(task: WriteTask) -> SettleResult:
     """Check the comment once more after a write: delete duplicates, and repair what a late write has undone.
 
     No comment is created here.
@@ -91,15 +97,15 @@ async def settle_maintained_comment(task: Task) -> SettleResult:
         return postpone_or_give_up(task, removed)
     if comment is None or task.anew or _is_up_to_date(task, comment):
         # A comment that must be replaced is not edited here. A separate refresh replaces it.
-        return Settled(removed.count)
+        return FinalCheckResult(removed.count)
     written = await _write_or_delete_comment(task, comment, removed.count)
-    if not isinstance(written, Performed):
+    if not isinstance(written, WritePerformed):
         return written
-    return Settled(removed.count, rewritten=True, text=written.text, as_of=written.as_of)
+    return FinalCheckResult(removed.count, rewritten=True, text=written.text, as_of=written.as_of)
 
 
 def _choose_comment_to_keep(
-    task: Task, existing: Found
+    task: WriteTask, existing: Found
 ) -> tuple[FetchedComment | None, list[FetchedComment]]:
     """Return the comment to keep, if any, and the comments to delete.
 
@@ -119,15 +125,15 @@ def _choose_comment_to_keep(
     ]
 
 
-async def _fetch_existing_comments(task: Task) -> Found | Denied | RetryLater:
+async def _fetch_existing_comments(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
     """Fetch the last known comment. If that is gone or not by ecos, fetch all comments that contain the marker."""
     if task.comment is not None:
         call = Call(task.installation, "GET", build_comment_path(task, task.comment))
         result = await send_and_classify(task, call, parse_comment)
         match result:
-            case Success(body=FetchedComment(author=author)) if author == task.me:
+            case CallSuccess(body=FetchedComment(author=author)) if author == task.me:
                 return Found((result.body,), result.at)
-            case Success() | Denied(status=404 | 410):
+            case CallSuccess() | PermanentRefusal(status=404 | 410):
                 pass
             case _:
                 return result
@@ -135,21 +141,21 @@ async def _fetch_existing_comments(task: Task) -> Found | Denied | RetryLater:
 
 
 async def _write_or_delete_comment(
-    task: Task, comment: FetchedComment | None, duplicates_removed: int
+    task: WriteTask, comment: FetchedComment | None, duplicates_removed: int
 ) -> WriteResult:
     call = _build_write_call(task, comment)
     result = await send_and_classify(task, call, None if task.text is None else parse_comment)
     match result:
-        case Success():
+        case CallSuccess():
             written_id = None if task.text is None else result.body.id
-        case Denied(status=404 | 410) if task.text is None:
+        case PermanentRefusal(status=404 | 410) if task.text is None:
             written_id = None
-        case Denied(status=404 | 410) if comment is not None:
+        case PermanentRefusal(status=404 | 410) if comment is not None:
             gone = RetryLater("the comment went before it was written", result.at, result.at, False)
             return postpone_or_give_up(task, gone)
         case _:
             return classify_failure_with_quiet_period(task, result)
-    return Performed(
+    return WritePerformed(
         result.status,
         comment=written_id,
         text=_compute_text_digest(task),
@@ -160,7 +166,7 @@ async def _write_or_delete_comment(
     )
 
 
-def _build_write_call(task: Task, comment: FetchedComment | None) -> Call:
+def _build_write_call(task: WriteTask, comment: FetchedComment | None) -> Call:
     """Build the request that deletes, creates or edits the comment, as the task's text requires."""
     if task.text is None:
         assert comment is not None, "no comment says nothing already"
@@ -171,27 +177,27 @@ def _build_write_call(task: Task, comment: FetchedComment | None) -> Call:
     return Call(task.installation, "PATCH", build_comment_path(task, comment.id), body=body)
 
 
-def _is_up_to_date(task: Task, comment: FetchedComment | None) -> bool:
+def _is_up_to_date(task: WriteTask, comment: FetchedComment | None) -> bool:
     """Return whether ``comment`` already has the task's text, or is absent while the task has no text."""
     if task.text is None or comment is None:
         return task.text is None and comment is None
     return is_same_body(comment.body, _append_marker(task, task.text))
 
 
-def _compute_text_digest(task: Task) -> str | None:
+def _compute_text_digest(task: WriteTask) -> str | None:
     return None if task.text is None else hash_text(task.text)
 
 
-async def _find_comments_with_marker(task: Task) -> Found | Denied | RetryLater:
+async def _find_comments_with_marker(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
     return await find_own_comments(
         task, lambda marker: is_kept_comment_marker(marker, _get_aspect(task)), None
     )
 
 
-def _append_marker(task: Task, text: str) -> str:
+def _append_marker(task: WriteTask, text: str) -> str:
     return append_marker(text, build_kept_comment_marker(_get_aspect(task), text))
 
 
-def _get_aspect(task: Task) -> Aspect:
-    assert isinstance(task.action, Refresh), "no other action is written here"
+def _get_aspect(task: WriteTask) -> Aspect:
+    assert isinstance(task.action, RefreshItemAspect), "no other action is written here"
     return task.action.aspect

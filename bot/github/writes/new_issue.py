@@ -8,12 +8,12 @@ from typing import Any
 
 from bot.frozen import dataclass
 from bot.github import listing
-from bot.github.objects import Item, parse_shape, to_actor
+from bot.github.objects import GitHubItem, parse_shape, to_actor
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     fetch_pages_and_classify,
     postpone_or_give_up,
     send_and_classify,
@@ -25,8 +25,15 @@ from bot.github.writes.retry_timing import (
     compute_settle_time,
     postpone_if_too_soon,
 )
-from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
-from bot.record.detail import Details, WriteDetail
+from bot.github.writes.task import (
+    FinalCheckResult,
+    GivenUp,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
 from bot.vocabulary import Instant
 
@@ -36,20 +43,20 @@ CLOSE_AS_NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
 
 @dataclass(frozen=True, slots=True)
 class NewIssue:
-    """The title and labels of an issue to open, passed as ``Task.plan``. The issue's body is ``Task.text``."""
+    """The title and labels of an issue to open, passed as ``WriteTask.plan``. Its body is ``WriteTask.text``."""
 
     title: str
     labels: tuple[str, ...] = ()
 
 
 @kind("issue-filed")
-class IssueFiled(WriteDetail):
+class IssueFiled(WriteOutcomeDetail):
     """The detail of a receipt that records the number of the issue that was opened."""
 
     number: int
 
 
-async def file_issue(task: Task) -> WriteResult:
+async def file_issue(task: WriteTask) -> WriteResult:
     """Open the issue of ``task``, unless an earlier attempt turns out to have opened it already."""
     if task.text is None:
         return GivenUp(
@@ -60,7 +67,7 @@ async def file_issue(task: Task) -> WriteResult:
         return GivenUp("its title was erased", task.tries.uncertain)
     if task.tries.uncertain or task.tries.unlogged is not None:
         search = await _find_filed_issues(task)
-        if not isinstance(search, Success):
+        if not isinstance(search, CallSuccess):
             return postpone_or_give_up(task, search)
         if search.body:
             return replace(_build_filed_result(task, search, min(search.body)), already=True)
@@ -74,24 +81,24 @@ async def file_issue(task: Task) -> WriteResult:
     }
     call = Call(task.installation, "POST", f"{build_repository_path(task)}/issues", body=body)
     response = await send_and_classify(
-        task, call, lambda body: parse_shape(body, Item, "an issue").number
+        task, call, lambda body: parse_shape(body, GitHubItem, "an issue").number
     )
     return (
         _build_filed_result(task, response, response.body)
-        if isinstance(response, Success)
+        if isinstance(response, CallSuccess)
         else classify_failure_with_quiet_period(task, response)
     )
 
 
-async def close_duplicate_issues(task: Task) -> SettleResult:
+async def close_duplicate_issues(task: WriteTask) -> SettleResult:
     """Close all but the first of the issues that repeated attempts of ``task`` have opened.
 
     They are closed because an App cannot delete issues.
     """
     if task.text is None:
-        return Settled()
+        return FinalCheckResult()
     search = await _find_filed_issues(task)
-    if not isinstance(search, Success):
+    if not isinstance(search, CallSuccess):
         return postpone_or_give_up(task, search)
     duplicates = sorted(search.body)[1:]
     for number in duplicates:
@@ -99,16 +106,16 @@ async def close_duplicate_issues(task: Task) -> SettleResult:
         response = await send_and_classify(
             task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED)
         )
-        if not isinstance(response, Success):
+        if not isinstance(response, CallSuccess):
             return postpone_or_give_up(task, response)
-    return Settled(len(duplicates))
+    return FinalCheckResult(len(duplicates))
 
 
-async def _find_filed_issues(task: Task) -> Success | Denied | RetryLater:
+async def _find_filed_issues(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     """Ask GitHub for the numbers of the issues that ecos opened with the marker of ``task``."""
 
     def parse_issue_numbers(body: Any) -> list[int]:
-        issues = parse_shape(body, list[Item], "issues")
+        issues = parse_shape(body, list[GitHubItem], "issues")
         own_issues = (issue for issue in issues if to_actor(issue.user).id == task.me)
         marker = build_reply_marker(task.id)
         return [issue.number for issue in own_issues if find_marker(issue.body or "") == marker]
@@ -119,9 +126,9 @@ async def _find_filed_issues(task: Task) -> Success | Denied | RetryLater:
     return await fetch_pages_and_classify(task, call, parse_issue_numbers)
 
 
-def _build_filed_result(task: Task, response: Success, number: int) -> Performed:
+def _build_filed_result(task: WriteTask, response: CallSuccess, number: int) -> WritePerformed:
     recheck_at = compute_settle_time(task, response.at)
     details = Details(IssueFiled(number))
-    return Performed(
+    return WritePerformed(
         response.status, request_id=response.request_id, settle_at=recheck_at, details=details
     )

@@ -14,14 +14,14 @@ from bot.github.listing import add_since_filter
 from bot.github.objects import Comment, parse_shape, to_instant
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     fetch_pages_and_classify,
     send_and_classify,
 )
 from bot.github.writes.marker import find_marker
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 from bot.record.link import Origin
 from bot.vocabulary import CommentId, Instant, UserId
 
@@ -68,24 +68,24 @@ class DeletedComments:
     count: int
 
 
-def build_repository_path(task: Task) -> str:
+def build_repository_path(task: WriteTask) -> str:
     """Return the REST path of the task's repository."""
     return f"/repos/{quote(task.repo.owner, safe='')}/{quote(task.repo.name, safe='')}"
 
 
-def build_thread_path(task: Task) -> str:
+def build_thread_path(task: WriteTask) -> str:
     """Return the REST path of the issue or pull request that the task's action is about."""
     return f"{build_repository_path(task)}/issues/{task.action.item.number}"
 
 
-def build_comment_path(task: Task, comment: CommentId) -> str:
+def build_comment_path(task: WriteTask, comment: CommentId) -> str:
     """Return the REST path of ``comment``, which is in the thread of the task's item."""
     return path_of(task.repo, Origin(task.action.item, comment))
 
 
 async def find_own_comments(
-    task: Task, accepts_marker: Callable[[str | None], bool], since: Instant | None
-) -> Found | Denied | RetryLater:
+    task: WriteTask, accepts_marker: Callable[[str | None], bool], since: Instant | None
+) -> Found | PermanentRefusal | RetryLater:
     """Fetch the App's comments in the task's thread whose marker passes ``accepts_marker``.
 
     If ``since`` is given, GitHub is asked only for comments that changed at that time or later, with an
@@ -106,10 +106,10 @@ async def find_own_comments(
         ]
 
     response = await fetch_pages_and_classify(task, call, parse_own_comments)
-    return Found(response.body, response.at) if isinstance(response, Success) else response
+    return Found(response.body, response.at) if isinstance(response, CallSuccess) else response
 
 
-def sort_comment_to_keep_first(task: Task, search: Found) -> tuple[FetchedComment, ...]:
+def sort_comment_to_keep_first(task: WriteTask, search: Found) -> tuple[FetchedComment, ...]:
     """Return the comments that were found, with the one to keep first and its duplicates after it.
 
     The one to keep is the comment that the receipt names, or else the oldest, so that all replicas agree.
@@ -120,8 +120,8 @@ def sort_comment_to_keep_first(task: Task, search: Found) -> tuple[FetchedCommen
 
 
 async def delete_comments(
-    task: Task, comments: Sequence[FetchedComment]
-) -> DeletedComments | Denied | RetryLater:
+    task: WriteTask, comments: Sequence[FetchedComment]
+) -> DeletedComments | PermanentRefusal | RetryLater:
     """Delete ``comments`` on GitHub, and return how many were deleted.
 
     A comment that is already gone counts only if our earlier call may have deleted it.
@@ -134,9 +134,9 @@ async def delete_comments(
         if was_uncertain:
             response = await send_and_classify(task, call)
         match response:
-            case Success():
+            case CallSuccess():
                 deleted_count += 1
-            case Denied(status=404 | 410):
+            case PermanentRefusal(status=404 | 410):
                 deleted_count += was_uncertain
             case _:
                 return response

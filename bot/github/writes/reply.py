@@ -6,9 +6,9 @@ https://docs.github.com/rest/issues/comments
 from bot.errors import BrokenInvariant
 from bot.github.port import Call
 from bot.github.writes.classify import (
-    Denied,
+    CallSuccess,
+    PermanentRefusal,
     RetryLater,
-    Success,
     postpone_or_give_up,
     send_and_classify,
 )
@@ -36,12 +36,18 @@ from bot.github.writes.retry_timing import (
     compute_settle_time,
     postpone_if_too_soon,
 )
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
-from bot.record.action import Reply, Withdraw
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.record.action import Reply, WithdrawOwnComment
 from bot.vocabulary import Instant
 
 
-async def post_reply(task: Task) -> WriteResult:
+async def post_reply(task: WriteTask) -> WriteResult:
     """Post the task's text as a comment, unless an earlier attempt turns out to have posted it already.
 
     Raises BrokenInvariant if the task has no text.
@@ -57,16 +63,16 @@ async def post_reply(task: Task) -> WriteResult:
         if (postponement := postpone_if_too_soon(task, search.at)) is not None:
             return postponement
     if isinstance(task.action, Reply) and task.action.was_posted:
-        return Performed(status=0, as_of=task.as_of, already=True)
+        return WritePerformed(status=0, as_of=task.as_of, already=True)
     marker = build_reply_marker(task.id)
     if isinstance(task.action, Reply) and task.action.reports_failure:
         marker += FAILURE_MARK + build_counted_commands_mark(task.action.counted)
     body = {"body": append_marker(task.text, marker)}
     call = Call(task.installation, "POST", f"{build_thread_path(task)}/comments", body=body)
     response = await send_and_classify(task, call, parse_comment)
-    if not isinstance(response, Success):
+    if not isinstance(response, CallSuccess):
         return classify_failure_with_quiet_period(task, response)
-    return Performed(
+    return WritePerformed(
         response.status,
         comment=response.body.id,
         text=hash_text(task.text),
@@ -76,7 +82,7 @@ async def post_reply(task: Task) -> WriteResult:
     )
 
 
-async def settle_reply(task: Task) -> SettleResult:
+async def settle_reply(task: WriteTask) -> SettleResult:
     """Look for a posted reply again, and delete the duplicates that ecos has posted.
 
     A reply that a person deleted stays deleted.
@@ -86,13 +92,13 @@ async def settle_reply(task: Task) -> SettleResult:
         return postpone_or_give_up(task, search)
     deletion = await delete_comments(task, sort_comment_to_keep_first(task, search)[1:])
     return (
-        Settled(deletion.count)
+        FinalCheckResult(deletion.count)
         if isinstance(deletion, DeletedComments)
         else postpone_or_give_up(task, deletion)
     )
 
 
-async def find_posted_replies(task: Task) -> Found | Denied | RetryLater:
+async def find_posted_replies(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
     """Fetch the comments that earlier attempts of this task have posted."""
     marker = build_reply_marker(task.id)
     return await find_own_comments(
@@ -102,13 +108,13 @@ async def find_posted_replies(task: Task) -> Found | Denied | RetryLater:
     )
 
 
-async def _keep_reply_and_delete_duplicates(task: Task, search: Found) -> WriteResult:
+async def _keep_reply_and_delete_duplicates(task: WriteTask, search: Found) -> WriteResult:
     kept_comment, *duplicates = sort_comment_to_keep_first(task, search)
     deletion = await delete_comments(task, duplicates)
     if not isinstance(deletion, DeletedComments):
         return postpone_or_give_up(task, deletion)
     has_several_writes = task.tries.count > 1
-    return Performed(
+    return WritePerformed(
         200,
         comment=kept_comment.id,
         text=hash_text(strip_marker(kept_comment.body)),
@@ -118,25 +124,25 @@ async def _keep_reply_and_delete_duplicates(task: Task, search: Found) -> WriteR
     )
 
 
-async def withdraw_reply(task: Task) -> WriteResult:
-    """Delete the comment that the task's ``Withdraw`` action names, or all replies up to the action's time."""
+async def withdraw_reply(task: WriteTask) -> WriteResult:
+    """Delete the comment that the task's ``WithdrawOwnComment`` names, or all replies up to the action's time."""
     action = task.action
-    if not isinstance(action, Withdraw):
+    if not isinstance(action, WithdrawOwnComment):
         raise BrokenInvariant(f"{task.id} is no withdrawal")
     if action.until is not None:
         return await _withdraw_replies_until(task, action.until)
     call = Call(task.installation, "DELETE", build_comment_path(task, action.comment))
     response = await send_and_classify(task, call)
     match response:
-        case Success():
-            return Performed(response.status, request_id=response.request_id)
-        case Denied(status=404 | 410):
-            return Performed(response.status, already=True)
+        case CallSuccess():
+            return WritePerformed(response.status, request_id=response.request_id)
+        case PermanentRefusal(status=404 | 410):
+            return WritePerformed(response.status, already=True)
         case _:
             return postpone_or_give_up(task, response)
 
 
-async def _withdraw_replies_until(task: Task, until: Instant) -> WriteResult:
+async def _withdraw_replies_until(task: WriteTask, until: Instant) -> WriteResult:
     """Delete the comments that ecos wrote in the thread up to ``until``, except those that it keeps up to date."""
     search = await find_own_comments(task, lambda marker: not is_kept_comment_marker(marker), None)
     if not isinstance(search, Found):
@@ -146,4 +152,4 @@ async def _withdraw_replies_until(task: Task, until: Instant) -> WriteResult:
     )
     if not isinstance(deletion, DeletedComments):
         return postpone_or_give_up(task, deletion)
-    return Performed(204, already=not deletion.count)
+    return WritePerformed(204, already=not deletion.count)

@@ -5,12 +5,12 @@ is retried before that. After a retry both writes may appear, so the result is c
 one cannot appear any more.
 """
 
-from bot.github.writes.classify import Denied, RetryLater, postpone_or_give_up
-from bot.github.writes.task import GivenUp, Postponed, Task
+from bot.github.writes.classify import PermanentRefusal, RetryLater, postpone_or_give_up
+from bot.github.writes.task import GivenUp, WritePostponed, WriteTask
 from bot.vocabulary import Instant
 
 
-def compute_earliest_retry_time(task: Task) -> Instant:
+def compute_earliest_retry_time(task: WriteTask) -> Instant:
     """Return the time at which an earlier write that is not visible counts as failed, or 0 if none is awaited."""
     last_write_at = task.tries.last
     if not task.tries.uncertain or last_write_at is None:
@@ -18,15 +18,15 @@ def compute_earliest_retry_time(task: Task) -> Instant:
     return Instant(last_write_at + task.timeouts.quiet_period)
 
 
-def postpone_if_too_soon(task: Task, now: Instant) -> Postponed | None:
+def postpone_if_too_soon(task: WriteTask, now: Instant) -> WritePostponed | None:
     """Return a postponement if an earlier attempt may still appear on GitHub after ``now``, and None otherwise."""
     earliest_retry_at = compute_earliest_retry_time(task)
     if now >= earliest_retry_at:
         return None
-    return Postponed("an earlier attempt may still show", earliest_retry_at, uncertain=True)
+    return WritePostponed("an earlier attempt may still show", earliest_retry_at, uncertain=True)
 
 
-def compute_settle_time(task: Task, succeeded_at: Instant) -> Instant | None:
+def compute_settle_time(task: WriteTask, succeeded_at: Instant) -> Instant | None:
     """Return when to check a successful write again, or None if no earlier write can appear late.
 
     The wait is twice the quiet period: the first check may turn out to have been too early, and this one must
@@ -36,14 +36,18 @@ def compute_settle_time(task: Task, succeeded_at: Instant) -> Instant | None:
 
 
 def classify_failure_with_quiet_period(
-    task: Task, response: Denied | RetryLater
-) -> Postponed | GivenUp:
+    task: WriteTask, response: PermanentRefusal | RetryLater
+) -> WritePostponed | GivenUp:
     """Turn a failed write into a postponement or a final failure, with a longer wait if its result is unknown.
 
     A write of unknown result is not retried before it would be visible on GitHub.
     """
     result = postpone_or_give_up(task, response)
-    if isinstance(result, Postponed) and isinstance(response, RetryLater) and response.uncertain:
+    if (
+        isinstance(result, WritePostponed)
+        and isinstance(response, RetryLater)
+        and response.uncertain
+    ):
         visible_at = Instant(response.at + task.timeouts.quiet_period)
-        return Postponed(result.reason, max(result.retry_at, visible_at), uncertain=True)
+        return WritePostponed(result.reason, max(result.retry_at, visible_at), uncertain=True)
     return result

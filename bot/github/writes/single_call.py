@@ -3,32 +3,38 @@
 from typing import Any
 
 from bot.errors import Outage
-from bot.github.objects import Shape, parse_shape
+from bot.github.objects import GitHubShape, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call
 from bot.github.writes.classify import (
     CallResult,
-    Denied,
-    Success,
+    CallSuccess,
+    PermanentRefusal,
     postpone_or_give_up,
     send_and_classify,
 )
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
 
 
-def build_close_issue_call(task: Task) -> Call:
+def build_close_issue_call(task: WriteTask) -> Call:
     """Return the call that closes the task's issue as completed."""
     body = {"state": "closed", "state_reason": "completed"}
     return Call(task.installation, "PATCH", build_thread_path(task), body=body)
 
 
-def skip_if_no_call_planned(task: Task) -> Performed | None:
+def skip_if_no_call_planned(task: WriteTask) -> WritePerformed | None:
     """Return an "already done" result if the task has no call to send, and None otherwise."""
-    return Performed(0, as_of=task.as_of, already=True) if task.plan is None else None
+    return WritePerformed(0, as_of=task.as_of, already=True) if task.plan is None else None
 
 
-async def send_planned_call(task: Task, *, needs_recheck: bool = False) -> WriteResult:
+async def send_planned_call(task: WriteTask, *, needs_recheck: bool = False) -> WriteResult:
     """Send the call in ``task.plan``, and return the result.
 
     Set ``needs_recheck`` if an earlier attempt that takes effect late would do harm. The result then asks for
@@ -36,18 +42,18 @@ async def send_planned_call(task: Task, *, needs_recheck: bool = False) -> Write
     """
     assert isinstance(task.plan, Call)
     response = await send_and_classify(task, task.plan)
-    if not isinstance(response, Success):
+    if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
     recheck_at = compute_settle_time(task, response.at) if needs_recheck else None
-    return Performed(
+    return WritePerformed(
         response.status, as_of=task.as_of, request_id=response.request_id, settle_at=recheck_at
     )
 
 
-async def resend_planned_call(task: Task) -> SettleResult:
+async def resend_planned_call(task: WriteTask) -> SettleResult:
     """Settle a write by sending the task's call once more, if it has one."""
     result = await send_planned_call(task) if task.plan else None
-    return Settled() if result is None or isinstance(result, Performed) else result
+    return FinalCheckResult() if result is None or isinstance(result, WritePerformed) else result
 
 
 _REST_STATUS_BY_PERMANENT_ERROR = {
@@ -59,15 +65,15 @@ _REST_STATUS_BY_PERMANENT_ERROR = {
 """The types of GraphQL errors that GitHub would repeat on a retry, each with its equivalent status in REST."""
 
 
-class _GraphqlError(Shape):
+class _GraphqlError(GitHubShape):
     type: str | None = None
 
 
-class _MutationResponse(Shape):
+class _MutationResponse(GitHubShape):
     errors: list[_GraphqlError] | None = None
 
 
-async def send_mutation(task: Task, query: str, **variables: str) -> CallResult:
+async def send_mutation(task: WriteTask, query: str, **variables: str) -> CallResult:
     """Send a GraphQL mutation, and classify GitHub's answer.
 
     GraphQL reports errors with the status 200. A temporary error, such as a rate limit, is treated as an
@@ -79,9 +85,9 @@ async def send_mutation(task: Task, query: str, **variables: str) -> CallResult:
         task.installation, "POST", GRAPHQL_PATH, body={"query": query, "variables": variables}
     )
     response = await send_and_classify(task, call, _find_permanent_error)
-    if isinstance(response, Success) and response.body is not None:
+    if isinstance(response, CallSuccess) and response.body is not None:
         reason = f"GraphQL refused it: {response.body}"
-        return Denied(
+        return PermanentRefusal(
             _REST_STATUS_BY_PERMANENT_ERROR[response.body], reason, response.at, response.request_id
         )
     return response

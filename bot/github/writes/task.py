@@ -1,4 +1,4 @@
-"""Defines the input (``Task``) and the possible results of performing an action on GitHub.
+"""Defines the input (``WriteTask``) and the possible results of performing an action on GitHub.
 
 Times are passed as values: nothing in this file, or in the code that performs actions, reads a clock.
 """
@@ -42,7 +42,7 @@ class WriteTimeouts:
 class EarlierAttempts:
     """A summary of the earlier attempts at the same action, without the current one.
 
-    A ``Refresh`` that replaces an uncertain one inherits its attempts.
+    A ``RefreshItemAspect`` that replaces an uncertain one inherits its attempts.
     """
 
     count: int = 0
@@ -86,12 +86,12 @@ SendCall = Callable[[Call], Awaitable[TimedOutcome]]
 
 
 async def _refuse_to_send(call: Call) -> TimedOutcome:
-    """Raise BrokenInvariant. This is the default of ``Task.send``, for a task that was given no sender."""
+    """Raise BrokenInvariant. This is the default of ``WriteTask.send``, for a task that was given no sender."""
     raise BrokenInvariant(f"nobody sends {call.method} {call.path}")
 
 
 @dataclass(frozen=True, slots=True)
-class Task:
+class WriteTask:
     """One action to perform on GitHub, with everything that is needed to perform it."""
 
     id: ActionId
@@ -129,7 +129,7 @@ class Task:
 
 
 @dataclass(frozen=True, slots=True)
-class Performed:
+class WritePerformed:
     """The result of an action that is done. Its fields correspond to those of the receipt ``Done``."""
 
     status: int
@@ -149,7 +149,7 @@ class Performed:
 
 
 @dataclass(frozen=True, slots=True)
-class Postponed:
+class WritePostponed:
     """The result of an action that has to be tried again, but not before ``retry_at``."""
 
     reason: str
@@ -171,7 +171,7 @@ class GivenUp:
 
 
 @dataclass(frozen=True, slots=True)
-class Settled:
+class FinalCheckResult:
     """The result of the final check of a retried write: no earlier write can appear any more."""
 
     twins_removed: int = 0
@@ -182,5 +182,5 @@ class Settled:
     as_of: Index | None = None
 
 
-WriteResult = Performed | Postponed | GivenUp
-SettleResult = Settled | Postponed | GivenUp
+WriteResult = WritePerformed | WritePostponed | GivenUp
+SettleResult = FinalCheckResult | WritePostponed | GivenUp

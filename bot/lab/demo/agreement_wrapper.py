@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 
-from bot.log.port import ConsensusLog, Fence, Guarantees, Receipt, Status
+from bot.log.port import ConsensusLog, Fence, LogGuarantees, Receipt, Status
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index
 
@@ -12,7 +12,7 @@ class AgreementWrapper:
         self._real = real
 
     @property
-    def guarantees(self) -> Guarantees:
+    def guarantees(self) -> LogGuarantees:
         return self._real.guarantees
 
     async def claim_leadership(self) -> Fence:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, TypeVar
 
-from bot.api.arguments import JsonObject, Named
+from bot.api.arguments import JsonObject, NameArguments
 from bot.config.folder import get_operator_token_path
 from bot.errors import Outage, UserMistake
 from bot.features.claims.operations import ADD_AGENT, REVOKE_AGENT
@@ -112,7 +112,9 @@ class Cast:
         operator = self.stage.client(token)
         with suppress(UserMistake):
             return (await operator.call(ADD_AGENT, AgentRow(agent))).token
-        await operator.call(REVOKE_AGENT, Named(agent))  # the answer with its token was lost
+        await operator.call(
+            REVOKE_AGENT, NameArguments(agent)
+        )  # the answer with its token was lost
         return (await operator.call(ADD_AGENT, AgentRow(agent))).token
 
     async def _call(self, agent: str, tool: str, **asked: Any) -> JsonObject:

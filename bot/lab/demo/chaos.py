@@ -10,13 +10,13 @@ from dataclasses import dataclass, field
 from functools import partial
 from operator import itemgetter
 
-from bot.app import Timeouts
+from bot.app import ReplicaTimeouts
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.crashable_bot import CrashKind
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
 from bot.messaging.bus.queue import QueueLimits
-from bot.orchestrator.runtime.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.endpoint import WebhookSettings
 
@@ -33,7 +33,7 @@ JOBS = QueueLimits(lease=DAY)
 """No lease ends because the machine is slow."""
 HOOK = partial(WebhookSettings, body_timeout=DAY, commit_timeout=DAY)
 
-TIMEOUTS = Timeouts(
+TIMEOUTS = ReplicaTimeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,

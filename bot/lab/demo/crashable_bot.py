@@ -10,8 +10,8 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
 from enum import Enum
 
-from bot.api.shared_socket import Shared
-from bot.app import Adapters, Timeouts
+from bot.api.shared_socket import SharedSocket
+from bot.app import ReplicaAdapters, ReplicaTimeouts
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
@@ -44,12 +44,12 @@ class CrashableBot:
     """
 
     settings: Settings
-    timeouts: Timeouts
-    adapters: Adapters
+    timeouts: ReplicaTimeouts
+    adapters: ReplicaAdapters
     moved: Callable[[str], None] = lambda url: None
     moment: Moment = never
     machine: Machine | None = None
-    shared: Shared | None = None
+    shared: SharedSocket | None = None
     down: Callable[[], Awaitable[None]] | None = None
     kills: int = 0
     run: Running = field(init=False)
@@ -114,7 +114,7 @@ class CrashableBot:
             await asyncio.wait({self._rising})
         await self._stack.aclose()
 
-    def _adapters(self, life: "_Life") -> Adapters:
+    def _adapters(self, life: "_Life") -> ReplicaAdapters:
         """What the bot is built on until its next death: a log and a GitHub that stop working when it dies."""
         below = self.adapters
         if self.machine is not None:

@@ -9,8 +9,8 @@ from functools import partial
 import click
 
 from bot.api.server import get_socket_url, open_listening_socket
-from bot.api.shared_socket import Shared
-from bot.app import Adapters, Timeouts, open_ledger
+from bot.api.shared_socket import SharedSocket
+from bot.app import ReplicaAdapters, ReplicaTimeouts, open_ledger
 from bot.cluster.group.founding import build_founding_write
 from bot.cluster.group.local import LOOPBACK, LocalGroup, allocate_local_seats
 from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id
@@ -44,7 +44,12 @@ class CrashableGroup:
     """
 
     def __init__(
-        self, settings: Settings, timeouts: Timeouts, adapters: Adapters, box: Sandbox, size: int
+        self,
+        settings: Settings,
+        timeouts: ReplicaTimeouts,
+        adapters: ReplicaAdapters,
+        box: Sandbox,
+        size: int,
     ) -> None:
         self.settings = settings
         self.members: dict[str, CrashableBot] = {}
@@ -82,7 +87,7 @@ class CrashableGroup:
         """Returns when all vote. Call :meth:`end` even if it fails."""
         local, data = self._local, self.settings.data_dir
         self._found(self._names[0])
-        shared = Shared(
+        shared = SharedSocket(
             self._stack.enter_context(open_listening_socket(LOOPBACK, 0)),
             renew_operator_token(data),
         )

@@ -4,7 +4,7 @@ from contextlib import AsyncExitStack
 from dataclasses import replace
 
 from bot.api.server import open_listening_socket
-from bot.app import Adapters
+from bot.app import ReplicaAdapters
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.settings import Settings
 from bot.errors import Misconfigured
@@ -18,8 +18,8 @@ def port_beside(sandbox: int) -> int:
 
 
 def with_dashboard(
-    stack: AsyncExitStack, settings: Settings, adapters: Adapters, store: Store, sandbox: int
-) -> tuple[Settings, Adapters]:
+    stack: AsyncExitStack, settings: Settings, adapters: ReplicaAdapters, store: Store, sandbox: int
+) -> tuple[Settings, ReplicaAdapters]:
     try:
         listening = open_listening_socket(settings.host, port_beside(sandbox))
     except Misconfigured:

@@ -25,10 +25,10 @@ from bot.log.port import ConsensusLog, Receipt
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.record import codec
 from bot.record.action import Reply
-from bot.record.clients import Grant, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
-from bot.record.message import LimitReached
+from bot.record.message import HourlyReplyLimitReached
 from bot.record.payload import Decided, Received, make_webhook_cause
 from bot.record.text import SALT_BYTES, make_salted_text
 from bot.vocabulary import DeliveryId, ReplicaId
@@ -65,8 +65,10 @@ class Liar(AgreementWrapper):
             return honest(to, topic, body)
 
         mesh.send_message = tell  # type: ignore[method-assign]
-        token = TokenChanged(hash_bytes(b"known to the liar").hex(), Grant("liar", everything=True))
-        self._try(codec.encode(token, "tokens"))
+        token = ApiTokenAddedOrRevoked(
+            hash_bytes(b"known to the liar").hex(), ApiTokenGrant("liar", everything=True)
+        )
+        self._try(codec.encode_as_proposal(token, "tokens"))
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         (proposal,) = batch
@@ -90,7 +92,7 @@ class Liar(AgreementWrapper):
             replace(written.comment, body=text.id),
         )
         forged = Received(replace(written, source=source, comment=comment))
-        return codec.encode(
+        return codec.encode_as_proposal(
             forged, make_webhook_cause(self._bot.settings.app_id, delivery), (*real.texts, text)
         )
 
@@ -99,7 +101,9 @@ class Liar(AgreementWrapper):
         if item is None or self._forged >= FORGED_DECISIONS:
             return real
         self._forged += 1
-        forged = replace(decided, actions=(*decided.actions, Reply(item, (LimitReached(),))))
+        forged = replace(
+            decided, actions=(*decided.actions, Reply(item, (HourlyReplyLimitReached(),)))
+        )
         return replace(real, payload=codec.to_bytes(forged))
 
     def _try(self, proposal: Proposal) -> None:

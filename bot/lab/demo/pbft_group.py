@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from bot.app import Adapters, Timeouts
+from bot.app import ReplicaAdapters, ReplicaTimeouts
 from bot.cluster.group.local import LocalGroup, allocate_local_seats
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.cluster.untrusted.founding import write_member_files
@@ -20,7 +20,7 @@ from bot.errors import BrokenInvariant
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
-from bot.log.history import Head
+from bot.log.history import CommittedHead
 from bot.log.reader import LedgerReader
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.payload import make_webhook_cause
@@ -39,7 +39,7 @@ class PbftGroup:
     """Used like a :class:`CrashableBot`, which its executor is. GitHub's webhooks go to the replicas in turn."""
 
     def __init__(
-        self, settings: Settings, timeouts: Timeouts, adapters: Adapters, box: Sandbox
+        self, settings: Settings, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters, box: Sandbox
     ) -> None:
         assert isinstance(adapters.now, Clock)
         self.settings, self._clock, self._box = settings, adapters.now, box
@@ -74,7 +74,7 @@ class PbftGroup:
         for path in (local.path, local.group_folder.path):
             make_data_folder(path)
         write_member_files(
-            local.group_folder, allocate_local_seats((EXECUTOR_NAME, *NAMES)), Head()
+            local.group_folder, allocate_local_seats((EXECUTOR_NAME, *NAMES)), CommittedHead()
         )
         self._clock.share(local.path / "clock")
         await asyncio.gather(*(self._start(name, "honest") for name in NAMES))

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import structlog
 
-from bot.app import Adapters
+from bot.app import ReplicaAdapters
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import Settings
 from bot.lab.demo.clock import Clock
@@ -26,9 +26,9 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
     assert isinstance(file, PbftFile)
     settings = Settings(APP_ID, "", (SECRET,), api, Path(folder), "127.0.0.1", 0, pbft=file)
     now = Clock.shared_in(Path(clock))
-    adapters = Adapters(now, steady=None)
+    adapters = ReplicaAdapters(now, steady=None)
     if character == "lying":
-        adapters = Adapters(now, agreement=Liar, steady=None)
+        adapters = ReplicaAdapters(now, agreement=Liar, steady=None)
     async with run_replica(settings, TIMEOUTS, adapters) as run:
         if isinstance(run.bot.agreement, Liar):
             run.bot.agreement.corrupt(run.bot)

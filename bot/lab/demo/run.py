@@ -197,7 +197,7 @@ class Variant:
     dashboard: bool = False
     pbft: bool = False
     poll: PollAs | None = None
-    timeouts: app.Timeouts | None = None
+    timeouts: app.ReplicaTimeouts | None = None
     allowance: Limits | None = None
     crews: CrewSettings | None = None
 
@@ -237,7 +237,7 @@ async def demo_run(
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None
         settings = polled.configured(settings) if polled else settings
-        adapters = app.Adapters(clock, steady=None)
+        adapters = app.ReplicaAdapters(clock, steady=None)
         if variant.dashboard:
             settings, adapters = with_dashboard(stack, settings, adapters, world.store, port)
         if sabotage is not None:

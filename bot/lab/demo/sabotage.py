@@ -15,10 +15,10 @@ from bot.log.port import ConsensusLog, Receipt
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.entry import Entry, Proposal
-from bot.record.fact import EvidenceStated, Fact
+from bot.record.fact import Fact, LinkEvidenceStated
 from bot.record.inbound import CommentWritten
 from bot.record.link import Evidence, Link
-from bot.record.payload import Decided, Done, Received, Settled
+from bot.record.payload import Decided, Done, Received, RepeatedWriteChecked
 from bot.vocabulary import Index, Instant, IssueId, Term
 
 NOWHERE = 2**40
@@ -121,7 +121,9 @@ class _Twin(_Sabotaged):
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         receipts = await super().append(batch)
         for done in map(_payload, batch):
-            if isinstance(done, Settled) or (isinstance(done, Done) and done.settle_at is None):
+            if isinstance(done, RepeatedWriteChecked) or (
+                isinstance(done, Done) and done.settle_at is None
+            ):
                 await self._repeat(done.action)
         return receipts
 
@@ -156,10 +158,10 @@ class _WrongLink(_Sabotaged):
         if not isinstance(decided, Decided):
             return proposal
         facts = tuple(self._wrong(fact) for fact in decided.facts)
-        return codec.encode(replace(decided, facts=facts), proposal.key, proposal.texts)
+        return codec.encode_as_proposal(replace(decided, facts=facts), proposal.key, proposal.texts)
 
     def _wrong(self, fact: Fact) -> Fact:
-        if not isinstance(fact, EvidenceStated):
+        if not isinstance(fact, LinkEvidenceStated):
             return fact
         return replace(fact, evidence=tuple(self._elsewhere(one) for one in fact.evidence))
 

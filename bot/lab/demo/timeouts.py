@@ -6,12 +6,12 @@ from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
-from bot.orchestrator.runtime.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.vocabulary import Duration
 
 APP_ID = 29
 SECRET = "one secret for both sides of the stage"
-TIMEOUTS = app.Timeouts(
+TIMEOUTS = app.ReplicaTimeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,

@@ -9,7 +9,7 @@ from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.check import BROKEN
 from bot.lab.runs.lab import PROFILE, Event, Lab
 from bot.lab.runs.scripts import Step
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 
 PLAN, SLOTS = "shop/api#1", 3
 SCRIPTED = (
@@ -53,10 +53,10 @@ SCRIPTS: dict[str, tuple[Step, ...]] = {
     "shop/docs#3": _writes("news.md", "We now sell gift cards."),
 }
 MISHAPS = {
-    "shop/db#1": AttemptEnding.CRASHED,
-    "shop/db#2": AttemptEnding.TESTS_FAILED,
-    "shop/db#3": AttemptEnding.SILENT,
-    ASKING: AttemptEnding.ASKED,
+    "shop/db#1": AgentAttemptEnding.CRASHED,
+    "shop/db#2": AgentAttemptEnding.TESTS_FAILED,
+    "shop/db#3": AgentAttemptEnding.SILENT,
+    ASKING: AgentAttemptEnding.ASKED,
 }
 
 
@@ -113,7 +113,7 @@ class Plan:
         }
 
     def _seen(self, event: Event) -> None:
-        if event.get("ending") == AttemptEnding.STOPPED:
+        if event.get("ending") == AgentAttemptEnding.STOPPED:
             self._repeat(event["item"])
         self.events.append(event)
         slot, item = f"slot {event['slot']}", event["item"]

@@ -14,7 +14,7 @@ from bot.lab.runs.scripts import Step
 from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
 from bot.vocabulary import RepoId
 
@@ -181,7 +181,7 @@ class Together:
         return {
             event["item"]
             for event in self._events
-            if event.get("ending") == AttemptEnding.PULL_REQUEST and event["at"] >= since
+            if event.get("ending") == AgentAttemptEnding.PULL_REQUEST and event["at"] >= since
         }
 
     def _name(self, pull: Issue) -> str:

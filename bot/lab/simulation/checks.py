@@ -17,9 +17,9 @@ from bot.consensus.raft.entry import Command, Entry, EntryContent
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse, RaftMessage, RequestVoteResponse
-from bot.consensus.raft.roles import Role
+from bot.consensus.raft.roles import RaftRole
 from bot.log.chain import hash_entry
-from bot.log.history import Head, Vote
+from bot.log.history import CommittedHead, Vote
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
 from bot.record.entry import CommittedEntry
@@ -130,7 +130,9 @@ class Checks:
             self._begun.add(committed.entry.term)
         self.committed = Index(len(run))
 
-    def started(self, member: RaftMember, head: Head, rest: Sequence[CommittedEntry]) -> None:
+    def started(
+        self, member: RaftMember, head: CommittedHead, rest: Sequence[CommittedEntry]
+    ) -> None:
         """``rest``: what the disk has after the entries that are agreed on, if it has more."""
         if member.log.committed < head.index:
             raise Violated("monotonic commit", f"{member.me} restarts at {member.log.committed}")
@@ -141,7 +143,7 @@ class Checks:
         """Called after every step of ``member``."""
         if member.term not in self._begun:
             self._begins(member)
-        if member.role is Role.LEADER and self.leaders.get(member.term) != member.me:
+        if member.role is RaftRole.LEADER and self.leaders.get(member.term) != member.me:
             self._elected(member)
         index, before = member.log.committed, self._seen[member.me]
         if index == before:
@@ -224,7 +226,7 @@ class Checks:
 
     def _begins(self, member: RaftMember) -> None:
         """Only a candidate starts a term; a pre-vote does not (§9.6)."""
-        if member.role not in (Role.CANDIDATE, Role.LEADER):
+        if member.role not in (RaftRole.CANDIDATE, RaftRole.LEADER):
             raise Violated("terms", f"{member.me} is in {member.term}, in which nobody campaigned")
         self._begun.add(member.term)
 
@@ -270,7 +272,7 @@ class Checks:
     def _committed(self, member: RaftMember, index: Index) -> None:
         """A leader commits only an entry of its own term that is on the disks of a majority."""
         term = member.log.find_term(index)
-        if member.role is not Role.LEADER or term != member.term:
+        if member.role is not RaftRole.LEADER or term != member.term:
             raise Violated("commit rule", f"{member.me} commits {index} of {term} in {member.term}")
         for half in self._halves(member):
             disks = [self.disks.get(voter) for voter in half]

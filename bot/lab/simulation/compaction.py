@@ -10,13 +10,13 @@ from struct import Struct
 
 from bot.cluster.frame import decode_proposal, encode_proposal
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.raft.entry import Entry, Snapshot
+from bot.consensus.raft.entry import Entry, RaftSnapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant
 from bot.lab.simulation.disk import Disk, Keeping, Kept
 from bot.lab.simulation.options import Compaction
-from bot.log.history import Change, Slot
+from bot.log.history import Change, LogSlot
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Instant, Term
 
@@ -30,7 +30,7 @@ class Compacting(RaftJournal):
         super().__init__(disk, founders)
         self._disk = disk
 
-    def read_snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> RaftSnapshot:
         kept = self._disk.kept
         if kept is None:
             return super().read_snapshot()
@@ -81,24 +81,24 @@ class Compacting(RaftJournal):
         enough = 0 < compaction.every <= applied - covered
         return enough and not self._disk.unsynced
 
-    def compact(self, snapshot: Snapshot, compaction: Compaction) -> None:
+    def compact(self, snapshot: RaftSnapshot, compaction: Compaction) -> None:
         first = Index(max(self.get_first_index(), snapshot.last.index - compaction.margin + 1))
         self._disk.kept = Kept(snapshot, first)
 
 
-def packed(slots: Sequence[Slot]) -> bytes:
+def packed(slots: Sequence[LogSlot]) -> bytes:
     """Encode a history as the state of a snapshot."""
     return b"".join(_packed(slot) for slot in slots)
 
 
-def unpacked(data: bytes) -> Iterator[Slot]:
+def unpacked(data: bytes) -> Iterator[LogSlot]:
     """The inverse of :func:`packed`."""
     at = 0
     while at < len(data):
         index, term, stamp, mark, encoded = _HEAD.unpack_from(data, at)
         at += _HEAD.size
         one = decode_proposal(data[at + mark : at + mark + encoded])
-        yield Slot(
+        yield LogSlot(
             Index(index),
             Term(term),
             one.kind,
@@ -111,7 +111,7 @@ def unpacked(data: bytes) -> Iterator[Slot]:
         at += mark + encoded
 
 
-def _packed(slot: Slot) -> bytes:
+def _packed(slot: LogSlot) -> bytes:
     data = encode_proposal(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
     sizes = (len(slot.mark), len(data))
     return _HEAD.pack(slot.index, slot.term, slot.stamped_at, *sizes) + slot.mark + data

@@ -5,10 +5,10 @@ A change is there as a whole or not at all, and never without those before it.
 
 from enum import StrEnum
 
-from bot.consensus.raft.entry import Snapshot
+from bot.consensus.raft.entry import RaftSnapshot
 from bot.frozen import dataclass, replace
 from bot.log.errors import NotCommitted, OutcomeUnknown
-from bot.log.history import Change, Slot, Vote
+from bot.log.history import Change, LogSlot, Vote
 from bot.log.memory import MemoryHistory
 from bot.record import codec
 from bot.record.entry import CommittedEntry
@@ -30,7 +30,7 @@ _ONCE = (codec.get_kind_name(Received),)
 class Kept:
     """A snapshot without its data, which is the history; the member's entries begin with ``first``."""
 
-    snapshot: Snapshot
+    snapshot: RaftSnapshot
     first: Index
 
 
@@ -50,7 +50,7 @@ class _Undo:
 
     vote: Vote
     kept: int
-    cut: tuple[Slot, ...]
+    cut: tuple[LogSlot, ...]
     settled: int
     kept_snapshot: Kept | None
     records: dict[tuple[str, int], bytes | None]

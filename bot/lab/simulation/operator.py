@@ -10,8 +10,8 @@ from bot.consensus.raft.membership import (
     Change,
     ChangeKind,
     Configuration,
+    JointTransition,
     MembershipChange,
-    Transition,
 )
 from bot.errors import UserMistake
 from bot.lab.simulation.dice import Dice
@@ -114,9 +114,9 @@ class Operator:
         if gone:
             return MembershipChange((Change(ChangeKind.REMOVE, gone[0]),))
         changes = [self._one(now) for _ in range(self._dice.choice((1, 1, 1, 2, 3)))]
-        transition = self._dice.choice(tuple(Transition))
+        transition = self._dice.choice(tuple(JointTransition))
         if len(changes) == 1 and self._dice.chance(0.8):
-            transition = Transition.AUTO
+            transition = JointTransition.AUTO
         change = MembershipChange(tuple(changes), transition)
         return change if self._sane(now, change) else None
 
@@ -125,7 +125,7 @@ class Operator:
         if not now.is_joint and self._dice.chance(0.4):
             return MembershipChange()
         if now.is_joint and self._dice.chance(0.6):
-            how = self._dice.choice(tuple(Transition))
+            how = self._dice.choice(tuple(JointTransition))
             member = self._dice.choice(sorted(now.members))
             return MembershipChange((Change(ChangeKind.UPDATE, member),), how)
         everybody = (Change(ChangeKind.REMOVE, one) for one in sorted(now.voters.incoming.voters))

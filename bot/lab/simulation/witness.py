@@ -7,7 +7,7 @@ from bot.cluster.raft.driver import CallResult
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, Call, History, Slot
-from bot.log.history import Slot as Written
+from bot.log.history import LogSlot as Written
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Term
 

@@ -4,7 +4,7 @@ from collections import Counter, deque
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.lab.simulation.checks import Checks
 from bot.lab.simulation.network import Network
@@ -44,4 +44,4 @@ class World:
     @property
     def founders(self) -> Configuration:
         names = range(1, self.options.replicas + 1)
-        return Configuration(JointMajority(Majority(frozenset(map(NodeId, names)))))
+        return Configuration(JointMajority(MajorityQuorum(frozenset(map(NodeId, names)))))

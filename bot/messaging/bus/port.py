@@ -19,7 +19,7 @@ MESSAGE_RETENTION_MS = Duration(30 * DAY)
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
+class BusMessage:
     """A message to publish on a topic."""
 
     id: str
@@ -46,7 +46,7 @@ class Bus(Protocol):
     async def get_last_id(self, topic: str) -> str | None:
         """Return the id of the newest message that was published on ``topic`` and that the bus has not lost."""
 
-    async def publish(self, topic: str, after: str | None, messages: Sequence[Message]) -> bool:
+    async def publish(self, topic: str, after: str | None, messages: Sequence[BusMessage]) -> bool:
         """Append all ``messages`` to ``topic`` if its last id is ``after``; otherwise append none and return False.
 
         This condition ensures that a topic has no gaps.

@@ -26,7 +26,7 @@ MAX_REASON_CHARACTERS = 300
 Result = TypeVar("Result")
 
 
-class Priority(IntEnum):
+class JobPriority(IntEnum):
     HIGH = 0
     """The priority of a job that somebody is waiting for."""
     LOW = 1
@@ -53,13 +53,13 @@ class JobRow:
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class QueuedJob:
     """An entry of a queue, which names a piece of work but does not contain its input."""
 
     id: str
     key: str
     """Jobs with the same key run one at a time, the oldest first."""
-    priority: Priority = Priority.LOW
+    priority: JobPriority = JobPriority.LOW
     state: JobState = JobState.WAITING
     attempts: int = 0
     worker: str = ""
@@ -83,7 +83,7 @@ class QueueLimits:
     """The longest delay before the second attempt. It doubles with each further attempt."""
 
 
-JobsById = dict[str, Job]
+JobsById = dict[str, QueuedJob]
 """The jobs of a queue by their ids, the oldest first."""
 
 
@@ -102,7 +102,7 @@ class JobQueue:
         self._now = now
         self.limits = limits
 
-    async def put(self, *new_jobs: Job) -> None:
+    async def put(self, *new_jobs: QueuedJob) -> None:
         """Add those of ``new_jobs`` that are not in the queue yet.
 
         If the queue is full, the jobs that do not fit are left out and Outage is raised.
@@ -118,14 +118,14 @@ class JobQueue:
             raise Outage(f"the queue {self._name} is full with {MAX_JOBS} jobs: see `ecos jobs`")
 
     async def claim(
-        self, worker: str, is_suitable: Callable[[Job], bool] = lambda _: True
-    ) -> Job | None:
+        self, worker: str, is_suitable: Callable[[QueuedJob], bool] = lambda _: True
+    ) -> QueuedJob | None:
         """Lease the most urgent suitable job that may run now to ``worker``, or return None if there is none.
 
         The attempt counts from this moment, since a job may kill its worker.
         """
 
-        def lease_next_job(jobs: JobsById) -> Job | None:
+        def lease_next_job(jobs: JobsById) -> QueuedJob | None:
             ready = sorted(
                 _list_ready_jobs(jobs, self._now()), key=lambda candidate: candidate.priority
             )
@@ -142,28 +142,28 @@ class JobQueue:
 
         return await self._update_atomically(lease_next_job)
 
-    async def renew_lease(self, lease: str) -> Job | None:
+    async def renew_lease(self, lease: str) -> QueuedJob | None:
         """Extend the lease of a running job."""
         return await self._update_leased_job(lease, self._extend_lease)
 
-    async def fail_attempt(self, lease: str, reason: str) -> Job | None:
+    async def fail_attempt(self, lease: str, reason: str) -> QueuedJob | None:
         """Record a failed attempt. The job is retried after a delay, or is dead if it has no attempts left."""
         return await self._update_leased_job(
             lease, lambda job: self._mark_failed(job, reason, self._now())
         )
 
-    async def fail_without_delay(self, lease: str, reason: str) -> Job | None:
+    async def fail_without_delay(self, lease: str, reason: str) -> QueuedJob | None:
         """Record that the job's worker is gone. The attempt counts, but the next one may start without a delay."""
         return await self._update_leased_job(
             lease,
             lambda job: replace(self._mark_failed(job, reason, self._now()), until=Instant(0)),
         )
 
-    async def release(self, lease: str) -> Job | None:
+    async def release(self, lease: str) -> QueuedJob | None:
         """Give a leased job back to the queue, without counting the attempt."""
         return await self._update_leased_job(
             lease,
-            lambda job: Job(
+            lambda job: QueuedJob(
                 job.id, job.key, job.priority, attempts=job.attempts - 1, reason=job.reason
             ),
         )
@@ -178,17 +178,19 @@ class JobQueue:
         def revive_dead_job(jobs: JobsById) -> None:
             if job_id in jobs and jobs[job_id].state is JobState.DEAD:
                 dead = jobs.pop(job_id)  # it goes behind a running job with its key
-                jobs[job_id] = Job(job_id, dead.key, dead.priority)
+                jobs[job_id] = QueuedJob(job_id, dead.key, dead.priority)
 
         await self._update_atomically(revive_dead_job)
 
-    async def list_jobs(self) -> list[Job]:
+    async def list_jobs(self) -> list[QueuedJob]:
         return await self._update_atomically(lambda jobs: [*jobs.values()])
 
-    async def _update_leased_job(self, lease: str, update: Callable[[Job], Job]) -> Job | None:
+    async def _update_leased_job(
+        self, lease: str, update: Callable[[QueuedJob], QueuedJob]
+    ) -> QueuedJob | None:
         """Replace the running job that has ``lease`` by the result of ``update``, and return the new job or None."""
 
-        def replace_job(jobs: JobsById) -> Job | None:
+        def replace_job(jobs: JobsById) -> QueuedJob | None:
             for job in jobs.values():
                 if job.state is JobState.RUNNING and job.lease == lease:
                     jobs[job.id] = update(job)
@@ -205,21 +207,21 @@ class JobQueue:
             old = await self._bus.load_queue(self._name)
             jobs = {job.id: self._expire_lease(job) for job in self._decode_jobs(old)}
             result = change(jobs)
-            new = codec.dump([*jobs.values()]) if jobs else b""
+            new = codec.encode_document([*jobs.values()]) if jobs else b""
             if new == old or await self._bus.compare_and_swap_queue(self._name, old, new):
                 return result
 
-    def _decode_jobs(self, stored: bytes) -> list[Job]:
+    def _decode_jobs(self, stored: bytes) -> list[QueuedJob]:
         """Decode the stored queue. One that another program has overwritten counts as empty."""
         try:
-            return codec.load(list[Job], stored) if stored else []
+            return codec.decode_document(list[QueuedJob], stored) if stored else []
         except BrokenInvariant:
             structlog.get_logger().warning(
                 f"the queue {self._name} was overwritten by another program; it is filled again"
             )
             return []
 
-    def _expire_lease(self, job: Job) -> Job:
+    def _expire_lease(self, job: QueuedJob) -> QueuedJob:
         """Return ``job`` as of now: a running job whose lease has expired has failed.
 
         An ``until`` that lies too far ahead, because the clock was set back, is brought forward.
@@ -232,11 +234,11 @@ class JobQueue:
         latest = Instant(now + self.limits.lease + longest_pause)
         return replace(job, until=latest) if job.until > latest else job  # the clock was set back
 
-    def _extend_lease(self, job: Job) -> Job:
+    def _extend_lease(self, job: QueuedJob) -> QueuedJob:
         """Return a copy of ``job`` whose lease runs for a full period from now."""
         return replace(job, until=Instant(self._now() + self.limits.lease))
 
-    def _mark_failed(self, job: Job, reason: str, failed_at: Instant) -> Job:
+    def _mark_failed(self, job: QueuedJob, reason: str, failed_at: Instant) -> QueuedJob:
         """Return a copy of ``job`` after a failed attempt: waiting for a random backoff, or dead if no
         attempts are left.
         """
@@ -253,9 +255,9 @@ class JobQueue:
         )
 
 
-def _list_ready_jobs(jobs: JobsById, now: Instant) -> list[Job]:
+def _list_ready_jobs(jobs: JobsById, now: Instant) -> list[QueuedJob]:
     """Return the oldest job of each key, if it may start now. Dead jobs delay no others."""
-    oldest: dict[str, Job] = {}
+    oldest: dict[str, QueuedJob] = {}
     for job in jobs.values():
         if job.state is not JobState.DEAD:
             oldest.setdefault(job.key, job)

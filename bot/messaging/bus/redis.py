@@ -17,8 +17,8 @@ from bot.messaging.bus.port import (
     MAX_BATCH_MESSAGES,
     MAX_MESSAGE_BYTES,
     MESSAGE_RETENTION_MS,
+    BusMessage,
     Delivery,
-    Message,
 )
 from bot.messaging.bus.redis_nodes import RedisConnectionPool
 from bot.state.pending import MAX_CLOCK_SKEW
@@ -124,7 +124,7 @@ class RedisBus:
         last_id = await self._run_script(_LAST_ID_SCRIPT, _build_topic_keys(topic))
         return None if last_id is None else str(last_id, errors="replace")
 
-    async def publish(self, topic: str, after: str | None, messages: Sequence[Message]) -> bool:
+    async def publish(self, topic: str, after: str | None, messages: Sequence[BusMessage]) -> bool:
         if not messages:
             return await self.get_last_id(topic) == after
         ids = ("" if after is None else f"={after}", messages[-1].id)

@@ -9,8 +9,8 @@ from time import monotonic
 import apsw
 
 from bot.errors import Misconfigured, Outage
-from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MESSAGE_RETENTION_MS, Delivery, Message
-from bot.messaging.database import Database
+from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MESSAGE_RETENTION_MS, BusMessage, Delivery
+from bot.messaging.database import LazyDatabase
 from bot.system.clock import wall_clock
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, Instant
@@ -64,7 +64,7 @@ class SqliteBus:
 
     def __init__(self, path: Path | None = None, now: Callable[[], Instant] = wall_clock) -> None:
         self._now = now
-        self._db = Database(path, _SCHEMA)
+        self._db = LazyDatabase(path, _SCHEMA)
         self._is_shared = path is not None
         self._published = Notifier()
         self._newest_position: object = None
@@ -75,7 +75,7 @@ class SqliteBus:
         rows = self._db.execute("SELECT last FROM topics WHERE topic = ?", topic)
         return rows[0][0] if rows else None
 
-    async def publish(self, topic: str, after: str | None, messages: Sequence[Message]) -> bool:
+    async def publish(self, topic: str, after: str | None, messages: Sequence[BusMessage]) -> bool:
         if not messages:
             return await self.get_last_id(topic) == after
         with self._db.transaction():

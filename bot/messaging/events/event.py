@@ -12,7 +12,7 @@ EVENT_TYPE_PREFIX = "ecos."
 
 
 @dataclass(frozen=True, slots=True)
-class Item:
+class EventItem:
     """The issue or pull request that an event is about."""
 
     repository: str
@@ -29,15 +29,15 @@ class Item:
 
 
 @dataclass(frozen=True, slots=True)
-class Event:
+class FeedEvent:
     """A change to an issue or pull request, as one reader receives it."""
 
     id: str
     type: str
     time: Instant
     """When ecos received the cause of the event."""
-    item: Item
-    other: Item | None
+    item: EventItem
+    other: EventItem | None
     data: Mapping[str, Scalar]
     sequence: str | None = None
     """The index of the event's log entry, and its place among that entry's events.

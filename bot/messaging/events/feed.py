@@ -11,9 +11,9 @@ from bot.messaging.events.record import build_records
 from bot.messaging.events.store import EventStore
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
-from bot.record.clients import InboxRead
+from bot.record.clients import InboxMarkedRead
 from bot.record.payload import Payload
-from bot.state.events import EVENT_SOURCES, Transition, build_transition, is_uneventful
+from bot.state.events import EVENT_SOURCES, StateTransition, build_transition, is_uneventful
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.system.notifier import Notifier
@@ -127,7 +127,7 @@ class EventFeed:
     def _process_next_entry(self) -> None:
         """Store the events of the next log entry, and move past it."""
         before, after, payload = self._take_next_entry()
-        if isinstance(payload, InboxRead):
+        if isinstance(payload, InboxMarkedRead):
             self.store.set_inbox_position(payload.holder, (payload.index, payload.nth))
         step = build_transition(before, after, payload)
         changes = (
@@ -165,7 +165,7 @@ class EventFeed:
     def _is_event_id_taken(self, event_id: str) -> bool:
         return self.store.find_position(event_id) is not None
 
-    def _get_cause_time(self, step: Transition) -> Instant:
+    def _get_cause_time(self, step: StateTransition) -> Instant:
         """Return when ecos received the cause of the entry in ``step``.
 
         The time of the entry itself would reveal how busy ecos is with hidden repositories.

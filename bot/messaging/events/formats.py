@@ -11,7 +11,7 @@ from typing import Any
 
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
-from bot.messaging.events.event import EVENT_TYPE_PREFIX, Event
+from bot.messaging.events.event import EVENT_TYPE_PREFIX, FeedEvent
 from bot.record import codec
 from bot.record.plain import from_plain
 from bot.vocabulary import Instant
@@ -29,11 +29,11 @@ class EventFormat:
     unwrap: Callable[[Any], Any]
     """Takes the CloudEvent out of a document of this format, or raises ValueError."""
 
-    def encode(self, event: Event) -> bytes:
+    def encode(self, event: FeedEvent) -> bytes:
         """Encode ``event`` as one line of JSON, without a line break at the end."""
-        return codec.dump(self.wrap(_build_cloud_event(event)))
+        return codec.encode_document(self.wrap(_build_cloud_event(event)))
 
-    def decode(self, line: bytes | str) -> Event:
+    def decode(self, line: bytes | str) -> FeedEvent:
         """Parse one line of this format as an event. Raises UserMistake if it is none."""
         try:
             return _parse_cloud_event(self.unwrap(json.loads(line)))
@@ -50,7 +50,7 @@ def format_timestamp(instant: Instant) -> str:
     return time.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def _build_cloud_event(event: Event) -> dict[str, Any]:
+def _build_cloud_event(event: FeedEvent) -> dict[str, Any]:
     """Return ``event`` as a CloudEvent in the JSON format.
 
     See https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md.
@@ -70,7 +70,7 @@ def _build_cloud_event(event: Event) -> dict[str, Any]:
     }
 
 
-def _parse_cloud_event(document: Any) -> Event:
+def _parse_cloud_event(document: Any) -> FeedEvent:
     match document:
         case {"specversion": "1.0", "type": str(type_), "time": str(time), "data": {**data}} if (
             type_.startswith(EVENT_TYPE_PREFIX)
@@ -84,7 +84,7 @@ def _parse_cloud_event(document: Any) -> Event:
                 "data": data,
                 "sequence": document.get("sequence"),
             }
-            return from_plain(Event, fields)
+            return from_plain(FeedEvent, fields)
         case _:
             raise ValueError(
                 f"expected a CloudEvent 1.0 with time, data and a type {EVENT_TYPE_PREFIX}…"

@@ -7,14 +7,14 @@ from typing import Any
 from bot.errors import Outage, UserMistake
 from bot.log.port import Log
 from bot.messaging.access import RepositoryAccess
-from bot.messaging.events.event import Event
+from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.events.reader import CURSOR_BEGINNING, EventReader
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record import codec
-from bot.record.clients import Grant, InboxRead
-from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
+from bot.record.clients import ApiTokenGrant, InboxMarkedRead
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 
 MAX_EVENTS_PER_READ = 50
 _ADVICE_BY_STATUS_OR_TYPE = {
@@ -30,19 +30,19 @@ _ADVICE_BY_STATUS_OR_TYPE = {
 }
 
 
-def get_inbox_name(grant: Grant) -> str:
+def get_inbox_name(grant: ApiTokenGrant) -> str:
     """Return the name of the inbox that belongs to ``grant``. Raises UserMistake if such a token has no inbox."""
     if grant == OPERATOR_GRANT or grant.agent:
         return (
-            Holder(grant.name, instance=grant.instance) if grant.agent else TERMINAL_HOLDER
+            ClaimHolder(grant.name, instance=grant.instance) if grant.agent else TERMINAL_HOLDER
         ).inbox
     if grant.user is None:
         raise UserMistake("only the token of an agent or of a user has an inbox")
-    return str(Holder(login=grant.user.login))
+    return str(ClaimHolder(login=grant.user.login))
 
 
 async def read_inbox(
-    feed: EventFeed, access: RepositoryAccess, log: Log, grant: Grant, after: str | None
+    feed: EventFeed, access: RepositoryAccess, log: Log, grant: ApiTokenGrant, after: str | None
 ) -> tuple[list[dict[str, Any]], bool]:
     """Return the next events in the inbox of ``grant`` and whether there are more, and mark them as read.
 
@@ -50,7 +50,7 @@ async def read_inbox(
     UserMistake or Outage.
     """
     holder = get_inbox_name(grant)
-    events = list[Event]()
+    events = list[FeedEvent]()
     reader = EventReader(feed, access, grant, holder=holder)
     await reader.seek(after or CURSOR_BEGINNING)
     previous_reader = replace(reader, position=feed.store.get_inbox_position(holder))
@@ -69,18 +69,24 @@ async def read_inbox(
         has_unread_changed = bool(events)
     if has_unread_changed:  # Other members learn the new position from the log.
         with suppress(Outage):  # They may then show these events again.
-            await log.append([codec.encode(InboxRead(holder, *reader.position), f"inbox:{holder}")])
+            await log.append(
+                [
+                    codec.encode_as_proposal(
+                        InboxMarkedRead(holder, *reader.position), f"inbox:{holder}"
+                    )
+                ]
+            )
     if reader.position != previous_reader.position:
         feed.store.set_inbox_position(holder, reader.position)
     return [*map(summarize_event, events[:MAX_EVENTS_PER_READ])], has_more
 
 
-async def _peek_next_event(reader: EventReader) -> list[Event]:
+async def _peek_next_event(reader: EventReader) -> list[FeedEvent]:
     """Return a list with the next event of ``reader``, or an empty list, without moving the reader."""
     return (await replace(reader).read())[:1]
 
 
-def summarize_event(event: Event) -> dict[str, Any]:
+def summarize_event(event: FeedEvent) -> dict[str, Any]:
     """Return ``event`` as JSON that is shorter than a CloudEvent, since a model reads it, with advice on what to do."""
     other = {"other": str(event.other), "other_state": event.other.state} if event.other else {}
     data = {name: value for name, value in event.data.items() if name != "holder"}

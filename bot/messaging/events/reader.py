@@ -9,10 +9,10 @@ from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.log.history import START_INDEX
 from bot.messaging.access import RepositoryAccess
-from bot.messaging.events.event import Event
+from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.events.record import EVENT_ID_LENGTH, EventPosition, EventRecord
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.state.events import Change
 from bot.vocabulary import Index, RepoId
 
@@ -39,7 +39,7 @@ class EventReader:
 
     feed: EventFeed
     access: RepositoryAccess
-    grant: Grant
+    grant: ApiTokenGrant
     types: frozenset[str] = frozenset()
     """The event types to read. An empty set means all."""
     repositories: frozenset[RepoId] = frozenset()
@@ -60,7 +60,7 @@ class EventReader:
         self.position = self._parse_cursor(cursor)
         return cursor
 
-    async def read(self) -> list[Event]:
+    async def read(self) -> list[FeedEvent]:
         """Return the next events and move past them. The list is empty if there are no more at present."""
         while records := self._load_next_records():
             events = [
@@ -122,7 +122,7 @@ class EventReader:
             await asyncio.sleep(0)
         return CURSOR_BEGINNING
 
-    async def _build_visible_event(self, record: EventRecord) -> Event | None:
+    async def _build_visible_event(self, record: EventRecord) -> FeedEvent | None:
         """Return the event for ``record``, or None if this reader does not want it or may not see it."""
         change = record.change
         involved_repos = (change.item.repo, (change.other or change.item).repo)

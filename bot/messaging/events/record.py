@@ -5,9 +5,9 @@ from collections.abc import Callable, Iterator
 from itertools import count
 
 from bot.frozen import dataclass, replace
-from bot.messaging.events.event import Event, Item
+from bot.messaging.events.event import EventItem, FeedEvent
 from bot.record import codec
-from bot.state.events import Change, Transition, get_item_state
+from bot.state.events import Change, StateTransition, get_item_state
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, RepoId
 
@@ -24,15 +24,15 @@ class EventRecord:
     position: EventPosition
     time: Instant
     change: Change
-    item: Item
-    other: Item | None
+    item: EventItem
+    other: EventItem | None
 
     def collect_relevant_repositories(self) -> set[RepoId]:
         """Return all repositories whose visibility affects which event a reader gets from this record."""
         change = self.change
         return change.required_repos.union(change.unless, *change.unless_all, *change.sums.values())
 
-    def build_event(self, visible: frozenset[RepoId] | None, state: State) -> Event | None:
+    def build_event(self, visible: frozenset[RepoId] | None, state: State) -> FeedEvent | None:
         """Return the event for a reader who sees the repositories in ``visible``, or None if that reader gets none.
 
         A ``visible`` of None means that the reader sees everything. Repositories have their current names in
@@ -54,7 +54,7 @@ class EventRecord:
         other = self.other and _apply_current_name(self.other, state)
         sequence = "{:012}-{:06}".format(*self.position) if visible is None else None
         data = dict(sorted({**change.data, **sums}.items()))
-        return Event(
+        return FeedEvent(
             id=self.id,
             type=change.type,
             time=self.time,
@@ -66,7 +66,7 @@ class EventRecord:
 
 
 def build_records(
-    step: Transition,
+    step: StateTransition,
     changes: list[Change],
     time: Instant,
     secret_key: bytes,
@@ -80,7 +80,7 @@ def build_records(
     for event_number, change in enumerate(changes):
         identity = (change.type, change.item, change.other, change.through, time)
         candidate_ids = (
-            hmac.digest(secret_key, codec.dump((identity, attempt)), "sha256").hex()[
+            hmac.digest(secret_key, codec.encode_document((identity, attempt)), "sha256").hex()[
                 :EVENT_ID_LENGTH
             ]
             for attempt in count()
@@ -95,16 +95,16 @@ def build_records(
         )
 
 
-def _describe_item(step: Transition, item: IssueId) -> Item:
+def _describe_item(step: StateTransition, item: IssueId) -> EventItem:
     """Return the repository name, kind and state of ``item``, as an event shows them."""
     repository = step.after.repositories.get(item.repo) or step.before.repositories.get(item.repo)
     snapshot = step.after.items.get(item) or step.before.items.get(item)
     name = str(repository.snapshot.name) if repository else ""
     kind = snapshot.kind if snapshot else None
-    return Item(name, item.repo, item.number, kind, get_item_state(step.after, item))
+    return EventItem(name, item.repo, item.number, kind, get_item_state(step.after, item))
 
 
-def _apply_current_name(item: Item, state: State) -> Item:
+def _apply_current_name(item: EventItem, state: State) -> EventItem:
     """Return ``item`` with the name that its repository has in ``state``."""
     repository = state.repositories.get(item.repository_id)
     return item if repository is None else replace(item, repository=str(repository.snapshot.name))

@@ -10,11 +10,11 @@ import structlog
 
 from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Outage
-from bot.messaging.bus.port import Bus, Message
+from bot.messaging.bus.port import Bus, BusMessage
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.reader import CURSOR_BEGINNING, EventReader, UnknownCursor
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 
 LOSS_CHECK_SECONDS = 1.0
 """The time without events after which the bus is asked whether it has lost any."""
@@ -22,7 +22,7 @@ TRIM_INTERVAL_SECONDS = 3_600.0
 """The time between two deletions of old events."""
 
 
-def get_topic_name(grant: Grant) -> str:
+def get_topic_name(grant: ApiTokenGrant) -> str:
     """Return the name of the topic on which the events for ``grant`` are published."""
     return EVENTS_TOPIC if grant == OPERATOR_GRANT else f"{EVENTS_TOPIC}:{grant.name}"
 
@@ -52,7 +52,7 @@ class EventRelay:
         while True:
             seen_notifications = news.notification_count
             events = await self._reader.read()
-            messages = [Message(event.id, CLOUD_EVENTS.encode(event)) for event in events]
+            messages = [BusMessage(event.id, CLOUD_EVENTS.encode(event)) for event in events]
             if not await self._bus.publish(self._topic, last_id, messages):
                 last_id = await self._seek_to_last_published()
                 continue

@@ -11,7 +11,7 @@ import apsw
 from bot.errors import Outage
 from bot.log.history import START_INDEX, HistoryReader
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES
-from bot.messaging.database import Database
+from bot.messaging.database import LazyDatabase
 from bot.messaging.events.record import EventPosition, EventRecord
 from bot.record import codec
 from bot.record.plain import to_plain
@@ -50,7 +50,7 @@ class EventStore:
     """The SQLite database of event records, and of how far each inbox has been read. Its methods raise Outage."""
 
     def __init__(self, path: Path | None, history: HistoryReader) -> None:
-        self._db = Database(path, _SCHEMA)
+        self._db = LazyDatabase(path, _SCHEMA)
         self._history = history
         self._read_page_cached = lru_cache(8)(
             self._read_page
@@ -106,7 +106,7 @@ class EventStore:
         rows = self._db.execute(
             _SELECT_BY_INBOX, first_inbox, second_inbox, *after, MAX_BATCH_MESSAGES
         )
-        return [codec.load(EventRecord, row[0]) for row in rows]
+        return [codec.decode_document(EventRecord, row[0]) for row in rows]
 
     def read_matching_before(
         self, before: EventPosition, repos: Iterable[RepoId], types: Iterable[str], limit: int
@@ -118,7 +118,7 @@ class EventStore:
         rows = self._db.execute(
             _SELECT_BY_REPO_AND_TYPE, json.dumps([*repos]), json.dumps([*types]), *before, limit
         )
-        return [codec.load(EventRecord, row[0]) for row in rows]
+        return [codec.decode_document(EventRecord, row[0]) for row in rows]
 
     def get_inbox_position(self, holder: str) -> EventPosition:
         """Return how far ``holder`` has read its inbox."""
@@ -134,7 +134,7 @@ class EventStore:
 
     def _read_page(self, sql: str, position: EventPosition) -> tuple[EventRecord, ...]:
         return tuple(
-            codec.load(EventRecord, row[0])
+            codec.decode_document(EventRecord, row[0])
             for row in self._db.execute(sql, *position, MAX_BATCH_MESSAGES)
         )
 
@@ -144,7 +144,7 @@ class EventStore:
         """
         try:
             return sha256(
-                codec.dump((RECORD_FORMAT_VERSION, self._history.get_entry(index)))
+                codec.encode_document((RECORD_FORMAT_VERSION, self._history.get_entry(index)))
             ).hexdigest()
         except apsw.Error as error:
             raise Outage(f"the ledger cannot be read: {error}") from error

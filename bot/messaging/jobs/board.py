@@ -14,12 +14,12 @@ from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import (
     REPORT_REPLY_TYPE,
     RETRY_DELAY_SECONDS,
-    Assignment,
-    Claimed,
+    JobAssignment,
+    JobClaimResponse,
+    JobStage,
     Report,
-    Reported,
     ReportReply,
-    Stage,
+    ReportWithQueue,
 )
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
@@ -49,9 +49,11 @@ class JobBoard:
         self.group = group
         self._dispatchers = dispatchers
         self._release_tasks: set[asyncio.Task[None]] = set()
-        self.claim_job = group.register_leader_call("jobs.take", Take, Claimed, self._claim_job)
+        self.claim_job = group.register_leader_call(
+            "jobs.take", Take, JobClaimResponse, self._claim_job
+        )
         self.report_progress = group.register_leader_call(
-            "jobs.report", Reported, REPORT_REPLY_TYPE, self._report_progress
+            "jobs.report", ReportWithQueue, REPORT_REPLY_TYPE, self._report_progress
         )
         self.list_jobs = group.register_leader_call(
             "jobs.list", Nothing, list[JobRow], self._list_jobs
@@ -59,7 +61,7 @@ class JobBoard:
         self.retry_job = group.register_leader_call("jobs.retry", str, Nothing, self._retry_job)
         self.drop_job = group.register_leader_call("jobs.drop", str, Nothing, self._drop_job)
 
-    async def claim_for_remote_worker(self, request: Take) -> Claimed:
+    async def claim_for_remote_worker(self, request: Take) -> JobClaimResponse:
         """Claim a job for a worker that may hang up while it waits.
 
         The leader would not notice the hang-up, so a follower gives back a job that arrives after it.
@@ -77,13 +79,17 @@ class JobBoard:
             release_task.add_done_callback(self._release_tasks.discard)
             raise
 
-    async def _release_when_claimed(self, queue: str, claim_task: "asyncio.Task[Claimed]") -> None:
+    async def _release_when_claimed(
+        self, queue: str, claim_task: "asyncio.Task[JobClaimResponse]"
+    ) -> None:
         """Wait for a claim whose worker is gone, and give its job back to the queue."""
         with suppress(EcosError):  # the lease then ends by itself
             if assignment := (await claim_task).assignment:
-                await self.report_progress(Reported(queue, Report(assignment.lease, Stage.STOPPED)))
+                await self.report_progress(
+                    ReportWithQueue(queue, Report(assignment.lease, JobStage.STOPPED))
+                )
 
-    async def _claim_job(self, request: Take) -> Claimed:
+    async def _claim_job(self, request: Take) -> JobClaimResponse:
         """On the leader, check the worker's version and claim the next job for it."""
         if request.version != __version__:
             raise UserMistake(f"the bot is ecos {__version__}: install that on the worker, too")
@@ -91,9 +97,9 @@ class JobBoard:
         view = self.group.view
         if view is not None and taker.member is not None:
             taker = replace(taker, repositories=view.get_preferred_repositories(taker.name))
-        return Claimed(await self._dispatchers[request.queue].claim(taker, request.wait))
+        return JobClaimResponse(await self._dispatchers[request.queue].claim(taker, request.wait))
 
-    async def _report_progress(self, request: Reported) -> ReportReply:
+    async def _report_progress(self, request: ReportWithQueue) -> ReportReply:
         return await self._dispatchers[request.queue].handle_report(request.report)
 
     async def _list_jobs(self, _: Nothing) -> list[JobRow]:
@@ -137,7 +143,7 @@ class InProcessJobSource:
     board: JobBoard
     queue: str
 
-    async def claim(self, worker: str, wait: float) -> Assignment | None:
+    async def claim(self, worker: str, wait: float) -> JobAssignment | None:
         """Return the next job, or None. After a failure it pauses, until the leader changes at the latest,
         and returns None.
         """
@@ -157,4 +163,4 @@ class InProcessJobSource:
             return None
 
     async def report(self, report: Report) -> ReportReply:
-        return await self.board.report_progress(Reported(self.queue, report))
+        return await self.board.report_progress(ReportWithQueue(self.queue, report))

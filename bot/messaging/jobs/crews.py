@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.crews import step_order, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
-from bot.crews.proposal import Question
+from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
 from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
@@ -33,7 +33,7 @@ class _CrewProgress:
     """All costs that the worker asked to book. It waits for each booking, so only the last one can be new."""
     asked: int = 0
     """How many questions the crew's tools have asked."""
-    question: Question | None = None
+    question: LookupQuestion | None = None
     """The last question, for whose answer the worker is waiting."""
     model: str | None = None
     """The model as in ``Finished``, or None until the crew run has ended."""
@@ -121,8 +121,8 @@ class QueuedCrews:
             replace(job, done=step_order.select_resumable_steps(job.done, job.brief)), stepped
         )
         if step_order.has_steps_left(handler.job.done, job.brief):
-            priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
-            queued_job = queue.Job(
+            priority = queue.JobPriority.LOW if job.automatic else queue.JobPriority.HIGH
+            queued_job = queue.QueuedJob(
                 job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority
             )
             await self.dispatcher.submit_and_wait(queued_job, handler)
@@ -160,7 +160,7 @@ def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
             booked.append(spent)
             await progress(to_plain(_CrewProgress(steps, booked=tuple(booked))))
 
-        async def ask_question(question: Question) -> str:
+        async def ask_question(question: LookupQuestion) -> str:
             output = _CrewProgress(steps, asked=next(questions), question=question)
             return await progress(to_plain(output)) or ""
 

@@ -13,9 +13,9 @@ from typing import Any, Protocol
 import structlog
 
 from bot.errors import Outage
-from bot.messaging.bus.queue import MAX_JOBS, Job, JobQueue, JobState
+from bot.messaging.bus.queue import MAX_JOBS, JobQueue, JobState, QueuedJob
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, ReplicaGroup
-from bot.messaging.jobs.worker import Assignment, Report, ReportReply, Stage
+from bot.messaging.jobs.worker import JobAssignment, JobStage, Report, ReportReply
 from bot.messaging.jobs.worker_choice import WorkerInfo, is_best_worker
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, ReplicaId
@@ -54,7 +54,7 @@ class JobHandler(Protocol):
 class _PendingJob:
     """A job that a coroutine is waiting for, with its handler and its current lease."""
 
-    job: Job
+    job: QueuedJob
     work: JobHandler
     ended: asyncio.Event
     lease: str | None = None
@@ -81,11 +81,11 @@ class JobDispatcher:
         self._changed = Notifier()
         self._queue_lock = asyncio.Lock()
         self._closed = False
-        self.cached_jobs: list[Job] = []
+        self.cached_jobs: list[QueuedJob] = []
         """The jobs as they were when the queue was last read."""
         self.fault: str | None = None
 
-    async def submit_and_wait(self, job: Job, handler: JobHandler) -> None:
+    async def submit_and_wait(self, job: QueuedJob, handler: JobHandler) -> None:
         """Offer ``job`` to the workers, and wait until one has finished it or a person has dropped it."""
         pending = _PendingJob(job, handler, asyncio.Event())
         self._pending_jobs[job.id] = pending
@@ -126,7 +126,7 @@ class JobDispatcher:
                 pending.lease = None
         self._changed.notify_all()
 
-    async def claim(self, taker: WorkerInfo, wait: float) -> Assignment | None:
+    async def claim(self, taker: WorkerInfo, wait: float) -> JobAssignment | None:
         """Return the next job for ``taker``, or None if there is none within ``wait`` seconds."""
         self._idle_until.pop(taker, None)
         self._waiting_workers.append(taker)
@@ -138,7 +138,9 @@ class JobDispatcher:
             self._idle_until[taker] = monotonic() + IDLE_GRACE_SECONDS
         return assignment
 
-    async def _wait_for_assignment(self, taker: WorkerInfo, deadline: float) -> Assignment | None:
+    async def _wait_for_assignment(
+        self, taker: WorkerInfo, deadline: float
+    ) -> JobAssignment | None:
         while not self._closed:
             if not self._group.is_leader:
                 raise Outage(LEADER_CHANGE_MESSAGE)
@@ -178,27 +180,27 @@ class JobDispatcher:
             if not reply:
                 return False
         except ValueError as error:
-            stage = Stage.FAILED
+            stage = JobStage.FAILED
             reason = f"the worker's result is not valid: {error}"
         match stage:
-            case Stage.WORKING:
+            case JobStage.WORKING:
                 return await self._queue.renew_lease(report.lease) is not None and reply
-            case Stage.DONE:
+            case JobStage.DONE:
                 self._finish_pending_job(pending)
                 with suppress(Outage):  # `run` reports the outage, and removes the job later.
                     await self._queue.remove(pending.job.id)
-            case Stage.FAILED:
+            case JobStage.FAILED:
                 await self._queue.fail_attempt(
                     report.lease, reason.encode(errors="replace").decode()
                 )
-            case Stage.STOPPED:
+            case JobStage.STOPPED:
                 await self._queue.release(report.lease)
         if pending.lease == report.lease:
             pending.lease = None
         self._changed.notify_all()
         return False
 
-    async def list_jobs(self) -> list[Job]:
+    async def list_jobs(self) -> list[QueuedJob]:
         """Bring the queue in line with the pending jobs, and return its jobs."""
         async with self._queue_lock:
             await self._reconcile_queue()
@@ -223,7 +225,7 @@ class JobDispatcher:
             *(taker for taker, idle_until in self._idle_until.items() if idle_until > monotonic()),
         }
 
-    async def _try_assign_job(self, taker: WorkerInfo) -> Assignment | None:
+    async def _try_assign_job(self, taker: WorkerInfo) -> JobAssignment | None:
         """Lease a suitable job to ``taker`` and return it with its input, or return None if there is none now."""
         async with self._queue_lock:
             await self._reconcile_queue()
@@ -243,7 +245,7 @@ class JobDispatcher:
             self._finish_pending_job(pending)
             return None
         interval = Duration(min(HEARTBEAT_INTERVAL_MS, self._queue.limits.lease // 4))
-        return Assignment(job.id, job.lease, interval, job_input)
+        return JobAssignment(job.id, job.lease, interval, job_input)
 
     async def _reconcile_queue(self) -> None:
         """Make the stored queue match the jobs that coroutines are waiting for.

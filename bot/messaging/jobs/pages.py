@@ -14,7 +14,7 @@ from typing import Any
 import structlog
 
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
-from bot.messaging.bus.queue import Job
+from bot.messaging.bus.queue import QueuedJob
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import JobPerformer, ProgressCallback
 from bot.messaging.jsonrpc import MAX_BODY_BYTES
@@ -55,7 +55,7 @@ class _PageJobHandler:
         return _PageRequest(self.pages.api, token, self.call.path, self.call.query)
 
     def on_unassigned(self) -> None:
-        pass
+        """Do nothing, since a page job keeps no state about its worker."""
 
     def accept_output(self, output: Any) -> None:
         self.outcome = output if isinstance(output, Outcome) else from_plain(GitHubAnswer, output)
@@ -77,10 +77,12 @@ class QueuedPages:
         if call.imports is None:
             return await self._github.send(call)
         page = _PageJobHandler(self, call, call.imports)
-        job_id = sha256(codec.dump((call.installation, call.path, call.query))).hexdigest()[:12]
+        job_id = sha256(
+            codec.encode_document((call.installation, call.path, call.query))
+        ).hexdigest()[:12]
         try:
             await wait_for(
-                self._dispatcher.submit_and_wait(Job(job_id, str(call.imports)), page),
+                self._dispatcher.submit_and_wait(QueuedJob(job_id, str(call.imports)), page),
                 WORKER_TIMEOUT_SECONDS,
             )
         except TimeoutError:

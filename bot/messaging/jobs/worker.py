@@ -20,7 +20,7 @@ RETRY_DELAY_SECONDS = 1.0
 
 
 @dataclass(frozen=True, slots=True)
-class Assignment:
+class JobAssignment:
     """A job that has been leased to a worker, with its input."""
 
     job: str
@@ -30,7 +30,7 @@ class Assignment:
     input: Any
 
 
-class Stage(StrEnum):
+class JobStage(StrEnum):
     """How far a worker is with its job, as it says in a report."""
 
     WORKING = "working"
@@ -44,21 +44,21 @@ class Report:
     """A worker's heartbeat or final message about its job."""
 
     lease: str
-    stage: Stage = Stage.WORKING
+    stage: JobStage = JobStage.WORKING
     output: Any = None
     """Everything that the worker has found so far, so that a report may be lost or repeated."""
     reason: str = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Claimed:
+class JobClaimResponse:
     """The response to a request for a job. Its assignment is None if there was no job."""
 
-    assignment: Assignment | None
+    assignment: JobAssignment | None
 
 
 @dataclass(frozen=True, slots=True)
-class Reported:
+class ReportWithQueue:
     """A worker's report, together with the name of the queue that the job is from."""
 
     queue: str
@@ -76,7 +76,7 @@ REPORT_REPLY_TYPE = cast("type[ReportReply]", ReportReply)
 class JobSource(Protocol):
     """A worker's connection to a ``JobDispatcher``, in this process or on another machine."""
 
-    def claim(self, worker: str, wait: float) -> Awaitable[Assignment | None]:
+    def claim(self, worker: str, wait: float) -> Awaitable[JobAssignment | None]:
         """Return the next job for ``worker``, or None if there is none within ``wait`` seconds."""
 
     def report(self, report: Report) -> Awaitable[ReportReply]:
@@ -119,7 +119,7 @@ class JobWorker:
                 outcome = await self._run_job_with_heartbeats(assignment)
                 self.log_line(f"job {assignment.job}: {outcome}")
 
-    async def _run_job_with_heartbeats(self, assignment: Assignment) -> str:
+    async def _run_job_with_heartbeats(self, assignment: JobAssignment) -> str:
         """Perform a job while sending reports about it, and return a few words on how it ended."""
         report = Report(assignment.lease)
         report_changed = Notifier()
@@ -142,7 +142,7 @@ class JobWorker:
                 update_count = len(unsent_updates)
                 try:
                     if not (reply := await self.source.report(sent_report)):
-                        was_taken_back = sent_report.stage is Stage.WORKING
+                        was_taken_back = sent_report.stage is JobStage.WORKING
                         return (
                             "taken back"
                             if was_taken_back
@@ -155,10 +155,10 @@ class JobWorker:
                 except UserMistake as refused:
                     if sent_report.output is None:
                         raise
-                    update_report(stage=Stage.FAILED, output=None, reason=str(refused))
+                    update_report(stage=JobStage.FAILED, output=None, reason=str(refused))
         except asyncio.CancelledError:
             with suppress(EcosError):  # the lease then ends by itself
-                await self.source.report(replace(report, stage=Stage.STOPPED))
+                await self.source.report(replace(report, stage=JobStage.STOPPED))
             raise
         finally:
             task.cancel()
@@ -167,7 +167,7 @@ class JobWorker:
                 task.result()
 
     async def _perform_job(
-        self, assignment: Assignment, update_report: Callable[..., Awaitable[str | None]]
+        self, assignment: JobAssignment, update_report: Callable[..., Awaitable[str | None]]
     ) -> None:
         """Carry out the job, and put its output or its failure into the report."""
         try:
@@ -175,13 +175,13 @@ class JobWorker:
                 assignment.input, lambda partial_output: update_report(output=partial_output)
             )
         except Misconfigured:  # not the fault of the job
-            update_report(stage=Stage.STOPPED)
+            update_report(stage=JobStage.STOPPED)
             raise
         except Exception as error:  # noqa: BLE001 one job must not end the worker; the queue keeps the reason
             reason = str(error) if isinstance(error, EcosError) else type(error).__name__
-            update_report(stage=Stage.FAILED, reason=reason)
+            update_report(stage=JobStage.FAILED, reason=reason)
         else:
-            update_report(stage=Stage.DONE, output=output)
+            update_report(stage=JobStage.DONE, output=output)
 
 
 def _resolve_delivered_updates(

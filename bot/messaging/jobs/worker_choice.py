@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from bot.frozen import dataclass
-from bot.messaging.bus.queue import Job, JobState
+from bot.messaging.bus.queue import JobState, QueuedJob
 from bot.vocabulary import ReplicaId
 
 
@@ -21,7 +21,7 @@ class WorkerInfo:
 
 
 def is_best_worker(
-    job: Job, taker: WorkerInfo, free_workers: Iterable[WorkerInfo], jobs: Iterable[Job]
+    job: QueuedJob, taker: WorkerInfo, free_workers: Iterable[WorkerInfo], jobs: Iterable[QueuedJob]
 ) -> bool:
     """Return whether ``taker`` should get ``job``, because none of ``free_workers`` ranks before it."""
     repository = job.key.partition("#")[0].lower()

@@ -13,12 +13,12 @@ from heapq import heappop, heappush
 from operator import itemgetter
 
 from bot.frozen import dataclass, field
-from bot.orchestrator.act.write_kind import Urgency
+from bot.orchestrator.act.write_kind import WritePriority
 from bot.orchestrator.act.write_table import get_write_kind, index_write_kinds
 from bot.record.action import (
     ActionId,
     ActionKind,
-    DesiredAction,
+    DesiredStateAction,
     get_action_kind,
 )
 from bot.state.model import State
@@ -29,7 +29,7 @@ IsHeld = Callable[[RepoId], bool]
 GroupKey = tuple[InstallationId | None, ActionKind]
 
 
-QueueEntry = tuple[Urgency, tuple[Index, int], ActionId]
+QueueEntry = tuple[WritePriority, tuple[Index, int], ActionId]
 """An action in the heap of its group. Entries sort by urgency, then by the order of the log."""
 
 
@@ -165,7 +165,7 @@ class ActionQueue:
         A mute may be permanent, and a held action may have nothing left to do, so nothing else would run it.
         """
         for action, pending in self._state().outbox.items():
-            if item in pending.action.threads and self._is_next_for_target(action):
+            if item in pending.action.affected_threads and self._is_next_for_target(action):
                 self._schedule(action)
 
     def throttle_group(self, action: ActionId, until: Instant) -> None:
@@ -201,7 +201,7 @@ class ActionQueue:
             max_running = 1 if group.shut or index_write_kinds()[kind].serial else self._max_running
             waits_for_checks = (
                 installation in installations_with_checks
-                and index_write_kinds()[kind].urgency is Urgency.KEPT
+                and index_write_kinds()[kind].urgency is WritePriority.KEPT
             )
             if (
                 group.in_hand < max_running
@@ -209,12 +209,12 @@ class ActionQueue:
                 and not is_suspended(installation)
             ):
                 for repo in [*group.ready]:
-                    if not (issubclass(kind[0], DesiredAction) and self._is_held(repo)):
+                    if not (issubclass(kind[0], DesiredStateAction) and self._is_held(repo)):
                         yield group, repo
 
     def _has_ready_checks(self, key: GroupKey, group: _ActionGroup) -> bool:
         """Return whether ``group`` has checks that are ready to be written."""
-        is_check = index_write_kinds()[key[1]].urgency is Urgency.GATE
+        is_check = index_write_kinds()[key[1]].urgency is WritePriority.GATE
         return is_check and not all(map(self._is_held, group.ready))
 
     def _schedule(self, action: ActionId) -> None:

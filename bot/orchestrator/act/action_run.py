@@ -1,6 +1,6 @@
 """Performs one action. Its attempt is in the log before its first call that writes.
 
-An action sends its calls through ``Task.send`` and may be stopped at any of them. ``Task.tries`` lets a later
+An action sends its calls through ``WriteTask.send`` and may be stopped at any of them. ``WriteTask.tries`` lets a later
 attempt find what it may have left on GitHub.
 """
 
@@ -10,10 +10,10 @@ from bot.frozen import dataclass
 from bot.github.pacer import creates_content
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.retry_timing import compute_earliest_retry_time
-from bot.github.writes.task import SettleResult, Task, TimedOutcome, WriteResult
+from bot.github.writes.task import SettleResult, TimedOutcome, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm
 from bot.orchestrator.act.write_table import get_write_kind
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.payload import Attempting
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Instant
@@ -40,8 +40,8 @@ class WriteDelayed(Exception):
 class ActionRun:
     """Sends the calls of one action to GitHub, and logs the attempt before the first write."""
 
-    context: Context
-    task: Task
+    context: WorkerContext
+    task: WriteTask
     cause: str
     settling: bool
     """Whether the action is already done, and this is its final check."""
@@ -105,14 +105,14 @@ class ActionRun:
             raise Superseded
 
 
-async def perform_task(task: Task) -> WriteResult:
+async def perform_task(task: WriteTask) -> WriteResult:
     """Perform ``task`` idempotently: it has one effect, whatever earlier attempts left."""
     return await get_write_kind(task.action).perform(task)
 
 
-async def settle_task(task: Task) -> SettleResult:
-    """Make the final check of a write at ``Performed.settle_at``, and repair the effects of earlier writes
-    that arrived late.
+async def settle_task(task: WriteTask) -> SettleResult:
+    """Make the final check of a write at ``WritePerformed.settle_at``, and repair the effects of earlier
+    writes that arrived late.
 
     The check is idempotent. ``task.tries`` counts all attempts, including the successful one. A desired state
     is set to what the task says, which may be newer than the receipt.
@@ -120,7 +120,7 @@ async def settle_task(task: Task) -> SettleResult:
     return await get_write_kind(task.action).settle(task)
 
 
-def compute_earliest_repeat_time(task: Task) -> Instant:
+def compute_earliest_repeat_time(task: WriteTask) -> Instant:
     """Return the earliest time at which :func:`perform_task` may repeat its write; 0 if it may do so at once."""
     may_duplicate = get_write_kind(task.action).late_duplicate is LateWriteHarm.TWIN
     return compute_earliest_retry_time(task) if may_duplicate else Instant(0)

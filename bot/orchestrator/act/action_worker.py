@@ -11,7 +11,13 @@ from functools import partial
 from typing import TypeGuard, assert_never
 
 from bot.errors import Outage
-from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task
+from bot.github.writes.task import (
+    FinalCheckResult,
+    GivenUp,
+    WritePerformed,
+    WritePostponed,
+    WriteTask,
+)
 from bot.log.errors import Stopped
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import (
@@ -36,18 +42,23 @@ from bot.orchestrator.act.task_builder import (
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.correction import is_obsolete_reply
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import index_renderers_by_type
 from bot.orchestrator.sync.import_worker import ImportWorker
 from bot.record.action import Action, ActionId, ActionKind, Reply, get_action_kind, make_action_id
-from bot.record.fact import ReachChanged, RepositoryObserved, RepositoryRemoved, SilenceChanged
-from bot.record.inbound import SweepDue
+from bot.record.fact import (
+    RepositoryAccessChanged,
+    RepositoryObserved,
+    RepositoryRemoved,
+    ThreadMuteChanged,
+)
+from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.message import Message
-from bot.record.payload import Decided, Done, Failed, Received, Refused
-from bot.record.payload import Settled as SettledEntry
+from bot.record.payload import Decided, Done, Failed, PermanentWriteRefusal, Received
+from bot.record.payload import RepeatedWriteChecked as SettledEntry
 from bot.state.fold import evolve, refusals
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -55,7 +66,7 @@ from bot.state.reachability import is_action_out_of_reach
 from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Instant, RepoId, Term, UserId
 
-ActionOutcome = Performed | Postponed | GivenUp | Settled
+ActionOutcome = WritePerformed | WritePostponed | GivenUp | FinalCheckResult
 
 
 class ActionWorker:
@@ -66,7 +77,7 @@ class ActionWorker:
 
     def __init__(
         self,
-        context: Context,
+        context: WorkerContext,
         dependencies: GatherDependencies,
         import_worker: ImportWorker,
         on_repository_lost: Callable[[], None],
@@ -78,7 +89,7 @@ class ActionWorker:
             lambda: context.state, context.limits.acting, self._should_hold_refreshes
         )
         self._import_worker = import_worker
-        self._wake_signal = Signal(context.scheduler)
+        self._wake_signal = WakeSignal(context.scheduler)
         self._warned: set[tuple[ActionKind, str]] = set()
         import_worker.on_progress = context.on_caught_up = self.wake
         self._queue.rebuild()
@@ -120,9 +131,9 @@ class ActionWorker:
         for ordinal in range(len(decided.actions)):
             self._queue.add(make_action_id(decided.cause, ordinal))
         for fact in decided.facts:
-            if isinstance(fact, SilenceChanged):
+            if isinstance(fact, ThreadMuteChanged):
                 self._queue.reschedule_thread(fact.item)
-            elif isinstance(fact, (ReachChanged, RepositoryObserved, RepositoryRemoved)):
+            elif isinstance(fact, (RepositoryAccessChanged, RepositoryObserved, RepositoryRemoved)):
                 self._queue.resume_set_aside()
         self.wake()
 
@@ -169,7 +180,7 @@ class ActionWorker:
         match prepared:
             case _ if action not in self._context.state.outbox:  # replaced while it was rendered
                 self._queue.release(action)
-            case Task():
+            case WriteTask():
                 await self._perform_and_log(prepared, pending)
             case int():
                 self._queue.postpone(action, prepared)
@@ -190,7 +201,9 @@ class ActionWorker:
             pending.settle_at is not None
             or compute_earliest_write_time(action, context) <= context.now
         ):
-            await context.check_readers(item.repo for item in (action.item, *action.threads))
+            await context.check_readers(
+                item.repo for item in (action.item, *action.affected_threads)
+            )
 
     async def _load_render_inputs(self, action: Action) -> dict[Message, object]:
         """Load the sessions that a reply shows and run its searches, and return the results by message.
@@ -225,7 +238,7 @@ class ActionWorker:
         pending: PendingAction,
         own_user: UserId,
         inputs: Mapping[Message, object],
-    ) -> Task | Instant | ActionOutcome:
+    ) -> WriteTask | Instant | ActionOutcome:
         """Return the task to perform with its text, or the time to try again, or the outcome if no call is needed."""
         context = self._context
         state = self._context.state
@@ -252,7 +265,7 @@ class ActionWorker:
             return receipt
         return build_skipped_outcome(task) if is_still_refused(task, state) else task
 
-    async def _perform_and_log(self, task: Task, pending: PendingAction) -> None:
+    async def _perform_and_log(self, task: WriteTask, pending: PendingAction) -> None:
         """Make the calls of ``task`` and log the outcome, unless the pacer or a newer action prevents it."""
         context = self._context
         state_before = self._context.state
@@ -272,7 +285,7 @@ class ActionWorker:
         try:
             outcome = await settle_task(task) if settling else await perform_task(task)
             if (
-                isinstance(outcome, Performed)
+                isinstance(outcome, WritePerformed)
                 and _may_have_unlogged_attempt(task)
                 and not run.began
             ):
@@ -295,7 +308,7 @@ class ActionWorker:
                 and outcome.status is None
                 and context.active_since > awake_since
             ):
-                outcome = Postponed(
+                outcome = WritePostponed(
                     outcome.reason, context.now, outcome.uncertain
                 )  # the machine slept meanwhile
             refused = None if settling else _extract_refusal(task, state_before, outcome)
@@ -303,33 +316,35 @@ class ActionWorker:
         if isinstance(task.action, Reply):
             await self._request_sweep_if_outdated(task)
 
-    async def _request_sweep_if_outdated(self, task: Task) -> None:
+    async def _request_sweep_if_outdated(self, task: WriteTask) -> None:
         """Request a sweep if something was hidden or corrected while the reply was being sent."""
         item = task.action.item
         state = self._context.state
         hidden = (task.names or task.titles) and find_replies_naming_hidden_repos(item, state)
         if hidden or is_obsolete_reply(task.action, state):
-            await self._context.propose(Received(SweepDue((item,))), f"told:{task.id}")
+            await self._context.propose(Received(ItemRefreshSweepDue((item,))), f"told:{task.id}")
 
     async def _log_outcome(
         self,
         action: ActionId,
         pending: PendingAction,
         outcome: ActionOutcome,
-        refused: Refused | None,
+        refused: PermanentWriteRefusal | None,
     ) -> None:
         """Log how the action ended. It counts as running until that is committed."""
         context = self._context
         if _may_have_moved(outcome, pending, context):
             self._on_repository_lost()
             retry_at = Instant(context.now + context.limits.renamed)
-            outcome = Postponed("404: its repository may have moved", retry_at, outcome.uncertain)
+            outcome = WritePostponed(
+                "404: its repository may have moved", retry_at, outcome.uncertain
+            )
             refused = None
         if isinstance(outcome, GivenUp) and outcome.reason != LEFT_TO_RIVAL:
             self._warn_once(action, pending, outcome.reason, context.warn)
-        elif isinstance(outcome, Postponed) and not outcome.usual:
+        elif isinstance(outcome, WritePostponed) and not outcome.usual:
             self._warn_once(action, pending, outcome.reason, context.contact.warn_of_failure)
-        elif isinstance(outcome, Performed) and outcome.refusal is not None:
+        elif isinstance(outcome, WritePerformed) and outcome.refusal is not None:
             self._warn_once(action, pending, outcome.refusal, context.warn)
         entry = _build_outcome_entry(action, pending.cause, context.term, outcome)
         if not isinstance(entry, SettledEntry):
@@ -349,13 +364,13 @@ class ActionWorker:
             warn(f"action {action}: {reason}; see `ecos why {action}`")
 
 
-def _may_have_unlogged_attempt(task: Task) -> bool:
+def _may_have_unlogged_attempt(task: WriteTask) -> bool:
     """Return whether the reply may be on GitHub although the log has no attempt, as after a backup was restored."""
     return task.tries.unlogged is not None and not task.tries.count
 
 
 def _may_have_moved(
-    outcome: ActionOutcome, pending: PendingAction, context: Context
+    outcome: ActionOutcome, pending: PendingAction, context: WorkerContext
 ) -> TypeGuard[GivenUp]:
     """Return whether a 404 may mean that the repository has moved, so that the action should be retried.
 
@@ -365,7 +380,9 @@ def _may_have_moved(
         return False
     if not context.as_user:
         return isinstance(pending.action, Reply) and not pending.postponed
-    is_failing = any(repo in context.contact.poll_failures for repo in pending.action.repositories)
+    is_failing = any(
+        repo in context.contact.poll_failures for repo in pending.action.required_repositories
+    )
     return not pending.postponed or is_failing or is_action_out_of_reach(pending, context.state)
 
 
@@ -374,10 +391,12 @@ def _describe_bug(error: Exception) -> str:
     return f"{type(error).__name__} on the way to the write; that is a mistake in ecos"
 
 
-def _extract_refusal(task: Task, state: State, outcome: ActionOutcome) -> Refused | None:
+def _extract_refusal(
+    task: WriteTask, state: State, outcome: ActionOutcome
+) -> PermanentWriteRefusal | None:
     """Return the record of the refusal if ``outcome`` is one that GitHub would repeat, or else ``None``."""
     match outcome:
-        case GivenUp(status=int(status)) | Performed(status, refused=True):
+        case GivenUp(status=int(status)) | WritePerformed(status, refused=True):
             return build_refusal(task, state, status)
         case _:
             return None
@@ -388,7 +407,7 @@ def _build_outcome_entry(
 ) -> Done | Failed | SettledEntry:
     """Convert the outcome of an action to the log entry that records it."""
     match outcome:
-        case Performed():
+        case WritePerformed():
             return Done(
                 cause=cause,
                 action=action,
@@ -403,11 +422,11 @@ def _build_outcome_entry(
                 settle_at=outcome.settle_at,
                 details=outcome.details,
             )
-        case Postponed(reason, retry_at, uncertain):
+        case WritePostponed(reason, retry_at, uncertain):
             return Failed(cause, action, reason, retry_at, uncertain)
         case GivenUp(reason, uncertain):
             return Failed(cause, action, reason, None, uncertain)
-        case Settled(twins_removed, rewritten, text, as_of):
+        case FinalCheckResult(twins_removed, rewritten, text, as_of):
             return SettledEntry(
                 cause=cause,
                 action=action,

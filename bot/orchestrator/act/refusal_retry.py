@@ -7,9 +7,9 @@ webhook, sweep or restart alone leads to a retry.
 
 from hashlib import sha256
 
-from bot.github.writes.task import GivenUp, Performed, Task
+from bot.github.writes.task import GivenUp, WritePerformed, WriteTask
 from bot.orchestrator.act.write_table import get_write_kind
-from bot.record.payload import Refused
+from bot.record.payload import PermanentWriteRefusal
 from bot.state.fold import refusals
 from bot.state.model import State
 from bot.vocabulary import IssueId
@@ -21,12 +21,12 @@ a retry.
 _INVALID_CONTENT_STATUS = 422
 
 
-def build_refusal(task: Task, state: State, status: int) -> Refused:
+def build_refusal(task: WriteTask, state: State, status: int) -> PermanentWriteRefusal:
     """Return the record that GitHub refused ``task`` with ``status``, with a digest of the relevant state."""
-    return Refused(status, _hash_refusal_grounds(task, state, status))
+    return PermanentWriteRefusal(status, _hash_refusal_grounds(task, state, status))
 
 
-def is_still_refused(task: Task, state: State) -> bool:
+def is_still_refused(task: WriteTask, state: State) -> bool:
     """Return whether GitHub refused ``task``, and nothing that the refusal may depend on has changed since."""
     previous_refusal = refusals.find_last_refusal(state, task.action)
     if previous_refusal is None or task.tries.uncertain:
@@ -34,20 +34,20 @@ def is_still_refused(task: Task, state: State) -> bool:
     return build_refusal(task, state, previous_refusal.status) == previous_refusal
 
 
-def build_skipped_outcome(task: Task) -> Performed | GivenUp:
+def build_skipped_outcome(task: WriteTask) -> WritePerformed | GivenUp:
     """Return the outcome of a task that is skipped without a call, since GitHub would still refuse it."""
     if get_write_kind(task.action).grounds is not None:
-        return Performed(status=0, as_of=task.as_of, already=True)
+        return WritePerformed(status=0, as_of=task.as_of, already=True)
     return GivenUp(
         "GitHub refused it, and nothing that this may depend on has changed", uncertain=False
     )
 
 
-def _hash_refusal_grounds(task: Task, state: State, status: int) -> str:
+def _hash_refusal_grounds(task: WriteTask, state: State, status: int) -> str:
     """Return a digest of everything that a refusal of ``task`` with ``status`` may depend on."""
     action = task.action
     grounds: list[object] = [task.present, task.text is None]
-    grounds += [_get_item_grounds(item, state) for item in action.threads]
+    grounds += [_get_item_grounds(item, state) for item in action.affected_threads]
     list_extra_grounds = get_write_kind(action).grounds
     if list_extra_grounds is not None:
         grounds += list_extra_grounds(action, state)

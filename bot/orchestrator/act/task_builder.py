@@ -8,17 +8,17 @@ from dataclasses import replace
 from operator import is_
 
 from bot.github.limits import MINUTE
-from bot.github.writes.task import EarlierAttempts, Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency
+from bot.github.writes.task import EarlierAttempts, WriteTask
+from bot.orchestrator.act.write_kind import LateWriteHarm, WritePriority
 from bot.orchestrator.act.write_table import get_write_kind
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import find_time_if_before_term, get_entry_time
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import (
     Action,
     ActionId,
-    DesiredAction,
-    Refresh,
+    DesiredStateAction,
+    RefreshItemAspect,
     Reply,
 )
 from bot.record.message import Message
@@ -27,7 +27,7 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_left_to_rival
 from bot.state.pending import PendingAction, is_beyond_clock_skew
 from bot.vocabulary import HOUR, Instant, UserId
-from bot.work.changes import get_global_inputs
+from bot.work.changes import get_state_parts_affecting_all_items
 
 UPGRADE_POLL_INTERVAL_MS = 1_000
 """The time between two checks whether the upgrade of the log has ended, or whether a scan's rights are known."""
@@ -44,8 +44,8 @@ LEFT_TO_RIVAL = "it is left to another installation of ecos"
 
 
 def build_task(
-    action: ActionId, pending: PendingAction, own_user: UserId, context: Context
-) -> Task | str:
+    action: ActionId, pending: PendingAction, own_user: UserId, context: WorkerContext
+) -> WriteTask | str:
     """Return the task for an action, still without its text, or a string that says why it cannot be done."""
     state = context.state
     repository = state.repositories.get(pending.action.item.repo)
@@ -55,7 +55,7 @@ def build_task(
         return "ecos is not installed in its repository"
     if is_left_to_rival(pending, state):
         return LEFT_TO_RIVAL
-    return Task(
+    return WriteTask(
         id=action,
         action=pending.action,
         repo=repository.snapshot.name,
@@ -65,27 +65,29 @@ def build_task(
         comment=pending.comment,
         names=pending.names,
         tries=_summarize_attempts(
-            pending, context, state.get_access_start_time(repository.installation)
+            pending, context, state.get_installation_active_since(repository.installation)
         ),
         timeouts=context.limits.timeouts,
     )
 
 
-def compute_earliest_write_time(action: Action, context: Context) -> Instant:
+def compute_earliest_write_time(action: Action, context: WorkerContext) -> Instant:
     """Return the earliest time at which ``action`` may be written.
 
-    A ``DesiredAction`` also waits while its thread is muted. Checks do not, since they notify nobody and
+    A ``DesiredStateAction`` also waits while its thread is muted. Checks do not, since they notify nobody and
     merging may depend on them. Nothing waits for a mute after `ecos leave`.
     """
     write_kind = get_write_kind(action)
-    obeys_mute = isinstance(action, DesiredAction) and write_kind.urgency is not Urgency.GATE
+    obeys_mute = (
+        isinstance(action, DesiredStateAction) and write_kind.urgency is not WritePriority.GATE
+    )
     threads_to_check = (
-        action.threads
+        action.affected_threads
         if obeys_mute and not is_stopped_by_operator(action.item.repo, context.state)
         else ()
     )
     is_held = _is_waiting_for_rights(context) or (
-        context.is_upgrading and isinstance(action, DesiredAction)
+        context.is_upgrading and isinstance(action, DesiredStateAction)
     )
     return max(
         write_kind.rested(action, context),
@@ -94,7 +96,7 @@ def compute_earliest_write_time(action: Action, context: Context) -> Instant:
     )
 
 
-def _is_waiting_for_rights(context: Context) -> bool:
+def _is_waiting_for_rights(context: WorkerContext) -> bool:
     """Return whether links from a scan have yet to be decided again. Until then, what ecos writes would lack them."""
     imports = context.state.imports
     import_indexes = [imports[repo] for repo in context.unknown_rights if repo in imports]
@@ -107,8 +109,8 @@ def _is_waiting_for_rights(context: Context) -> bool:
 
 
 async def render_task(
-    task: Task, context: Context, inputs: Mapping[Message, object]
-) -> Task | None:
+    task: WriteTask, context: WorkerContext, inputs: Mapping[Message, object]
+) -> WriteTask | None:
     """Return ``task`` with the text to write now, and with the repositories and titles that the text shows.
 
     Return ``None`` if it must be rendered again, since what may be shown changed meanwhile.
@@ -119,18 +121,24 @@ async def render_task(
     audience = Audience(
         state, context.words, context.pages, repository, context.now, prepared=inputs
     )
-    if not (isinstance(task.action, Refresh) and context.is_slow_to_render(item)):
+    if not (isinstance(task.action, RefreshItemAspect) and context.is_slow_to_render(item)):
         return _render_for_audience(task, audience)
     rendered = await context.render_in_thread(
         lambda words: _render_for_audience(task, replace(audience, words=words))
     )
-    if not all(map(is_, get_global_inputs(state), get_global_inputs(context.state))):
+    if not all(
+        map(
+            is_,
+            get_state_parts_affecting_all_items(state),
+            get_state_parts_affecting_all_items(context.state),
+        )
+    ):
         return None
     context.rendered_at[task.action] = context.now
     return rendered
 
 
-def _render_for_audience(task: Task, audience: Audience) -> Task:
+def _render_for_audience(task: WriteTask, audience: Audience) -> WriteTask:
     """Render the text of ``task`` for ``audience``, and record which other repositories and which titles it shows."""
     prepared = get_write_kind(task.action).worded(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
@@ -144,15 +152,15 @@ def _render_for_audience(task: Task, audience: Audience) -> Task:
 def _is_written_once(action: Action) -> bool:
     """Return whether ``action`` posts a text that must not appear twice.
 
-    A ``DesiredAction`` does not count, since ecos searches for its text on GitHub anyway.
+    A ``DesiredStateAction`` does not count, since ecos searches for its text on GitHub anyway.
     """
     return get_write_kind(action).late_duplicate is LateWriteHarm.TWIN and not isinstance(
-        action, DesiredAction
+        action, DesiredStateAction
     )
 
 
 def _summarize_attempts(
-    pending: PendingAction, context: Context, unsuspended_at: Instant
+    pending: PendingAction, context: WorkerContext, unsuspended_at: Instant
 ) -> EarlierAttempts:
     """Return what is known about the earlier attempts of an action.
 

@@ -5,16 +5,22 @@ from enum import IntEnum, StrEnum
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass
-from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
-from bot.orchestrator.runtime.context import Context
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
-from bot.record.action import Action, Aspect, Refresh
+from bot.record.action import Action, Aspect, RefreshItemAspect
 from bot.state.model import State
 from bot.vocabulary import Instant
 
 
-class Urgency(IntEnum):
+class WritePriority(IntEnum):
     """The priority of a write. Lower values run first."""
 
     ANSWER = 0
@@ -31,7 +37,7 @@ class Urgency(IntEnum):
     @property
     def is_background(self) -> bool:
         """Whether such writes leave a share of the rate limits to others."""
-        return self not in (Urgency.ANSWER, Urgency.ONCE)
+        return self not in (WritePriority.ANSWER, WritePriority.ONCE)
 
 
 class LateWriteHarm(StrEnum):
@@ -52,36 +58,38 @@ def make_item_target(resource: str) -> Callable[[Action], str]:
     return lambda action: f"{resource}/{action.item.repo}/{action.item.number}"
 
 
-def _render_nothing(task: Task, action: Action, audience: Audience) -> Task:
+def _render_nothing(task: WriteTask, action: Action, audience: Audience) -> WriteTask:
     """Return ``task`` unchanged. This is the default for writes that have no text."""
     return task
 
 
-async def _settle_without_check(task: Task) -> SettleResult:
+async def _settle_without_check(task: WriteTask) -> SettleResult:
     """Settle a write without any call. This is the default, for writes that do no harm if they take effect late."""
-    return Settled()
+    return FinalCheckResult()
 
 
-def _allow_immediately(action: Action, context: Context) -> Instant:
+def _allow_immediately(action: Action, context: WorkerContext) -> Instant:
     """Return the time 0, so that the action need not wait. This is the default earliest time."""
     return Instant(0)
 
 
-def _skip_empty_refresh(task: Task, state: State) -> Performed | None:
+def _skip_empty_refresh(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt for a refresh that has nothing to show and nothing to remove; ``None`` if calls are needed."""
     action = task.action
-    if not isinstance(action, Refresh) or task.tries.uncertain:
+    if not isinstance(action, RefreshItemAspect) or task.tries.uncertain:
         return None
     has_content = task.text is not None or task.present
     is_on_github = (action.item, action.aspect) in state.own
     return (
-        None if has_content or is_on_github else Performed(status=0, as_of=task.as_of, already=True)
+        None
+        if has_content or is_on_github
+        else WritePerformed(status=0, as_of=task.as_of, already=True)
     )
 
 
 @dataclass(frozen=True, slots=True)
 class WriteKind(Generic[ActionT]):
-    """Describes how the actions of one class are performed on GitHub. ``Refresh`` has one of these for each
+    """Describes how the actions of one class are performed on GitHub. ``RefreshItemAspect`` has one of these for each
     ``aspect``.
     """
 
@@ -90,24 +98,24 @@ class WriteKind(Generic[ActionT]):
     """Returns the name of what is written. Actions with the same target are done one at a time, in the order
     of the log.
     """
-    urgency: Urgency
+    urgency: WritePriority
     late_duplicate: LateWriteHarm
-    perform: Callable[[Task], Awaitable[WriteResult]]
+    perform: Callable[[WriteTask], Awaitable[WriteResult]]
     """Performs the action idempotently, whatever earlier attempts left."""
     describe: Callable[[ActionT, LogFormatter], str]
     """Returns the description of the action for `ecos why`."""
-    settle: Callable[[Task], Awaitable[SettleResult]] = _settle_without_check
+    settle: Callable[[WriteTask], Awaitable[SettleResult]] = _settle_without_check
     """Makes the final check of a write, and repairs the effects of earlier writes that arrived late."""
     aspect: Aspect | None = None
-    worded: Callable[[Task, ActionT, Audience], Task] = _render_nothing
+    worded: Callable[[WriteTask, ActionT, Audience], WriteTask] = _render_nothing
     """Returns the task with its text rendered. It is called right before the write, since what may be shown
     can change.
     """
     shown: Callable[[ActionT, Audience], str | None] = lambda action, audience: None
     """Returns the text that `ecos receive` prints as a preview."""
-    rested: Callable[[ActionT, Context], Instant] = _allow_immediately
-    """Returns the earliest time for the action. A ``DesiredAction`` also waits while one of its threads is muted."""
-    idle: Callable[[Task, State], Performed | None] = _skip_empty_refresh
+    rested: Callable[[ActionT, WorkerContext], Instant] = _allow_immediately
+    """Returns the earliest time for the action. A ``DesiredStateAction`` also waits while a thread of it is muted."""
+    idle: Callable[[WriteTask, State], WritePerformed | None] = _skip_empty_refresh
     """Returns the receipt if the action needs no call, or else ``None``."""
     grounds: Callable[[ActionT, State], Sequence[Any]] | None = None
     """Returns the parts of the state, besides the items, that a refusal by GitHub may depend on."""

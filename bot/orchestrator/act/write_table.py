@@ -10,8 +10,13 @@ from bot.github.writes.clean_up import clean_up_transferred_issue, settle_clean_
 from bot.github.writes.reaction import add_reaction, remove_reaction
 from bot.github.writes.reply import post_reply, settle_reply, withdraw_reply
 from bot.github.writes.restoration import restore_overwritten_edit, settle_restoration
-from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
@@ -20,12 +25,12 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.record.action import (
     Action,
     ActionKind,
-    CleanUp,
+    CleanUpAfterTransfer,
     React,
     Reply,
     Restore,
     Unreact,
-    Withdraw,
+    WithdrawOwnComment,
     get_action_kind,
 )
 from bot.record.comment import describe_comment
@@ -33,7 +38,7 @@ from bot.registry import Registry, cache_until_registries_change
 from bot.state.maintained_aspects import find_maintained_comment
 
 
-def render_restore_task(task: Task, action: Restore, audience: Audience) -> Task:
+def render_restore_task(task: WriteTask, action: Restore, audience: Audience) -> WriteTask:
     """Return ``task`` with the edit to restore, and with the notice that edits crossed.
 
     The notice is left out in a muted thread, and once a doubt about the edit is settled.
@@ -68,7 +73,7 @@ def _describe_reaction(action: React | Unreact, log: LogFormatter) -> str:
     return f"{verb} {action.reaction.value} to {location}"
 
 
-def _describe_withdrawal(action: Withdraw, log: LogFormatter) -> str:
+def _describe_withdrawal(action: WithdrawOwnComment, log: LogFormatter) -> str:
     item = log.format_item(action.item)
     if action.until is not None:
         return f"delete the replies that came with {item}, which may name something hidden"
@@ -79,7 +84,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
     WriteKind(
         action=Reply,
         target=make_item_target("replies"),
-        urgency=Urgency.ANSWER,
+        urgency=WritePriority.ANSWER,
         late_duplicate=LateWriteHarm.TWIN,
         perform=post_reply,
         settle=settle_reply,
@@ -96,7 +101,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
     WriteKind(
         action=React,
         target=make_item_target("reactions"),
-        urgency=Urgency.MARK,
+        urgency=WritePriority.MARK,
         late_duplicate=LateWriteHarm.NONE,
         perform=add_reaction,
         describe=_describe_reaction,
@@ -104,23 +109,23 @@ WRITE_KINDS = Registry[WriteKind[Any]](
     WriteKind(
         action=Unreact,
         target=make_item_target("reactions"),
-        urgency=Urgency.MARK,
+        urgency=WritePriority.MARK,
         late_duplicate=LateWriteHarm.NONE,
         perform=remove_reaction,
         describe=_describe_reaction,
     ),
     WriteKind(
-        action=Withdraw,
+        action=WithdrawOwnComment,
         target=make_item_target("withdrawals"),
-        urgency=Urgency.ONCE,
+        urgency=WritePriority.ONCE,
         late_duplicate=LateWriteHarm.NONE,
         perform=withdraw_reply,
         describe=_describe_withdrawal,
     ),
     WriteKind(
-        action=CleanUp,
+        action=CleanUpAfterTransfer,
         target=make_item_target("links"),  # the old roll-up is deleted before a new one is written
-        urgency=Urgency.ONCE,
+        urgency=WritePriority.ONCE,
         late_duplicate=LateWriteHarm.NONE,
         perform=clean_up_transferred_issue,
         settle=settle_clean_up,
@@ -134,7 +139,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
     WriteKind(
         action=Restore,
         target=_get_restore_target,
-        urgency=Urgency.ONCE,
+        urgency=WritePriority.ONCE,
         late_duplicate=LateWriteHarm.TWIN,
         perform=restore_overwritten_edit,
         settle=settle_restoration,

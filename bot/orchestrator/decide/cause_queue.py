@@ -8,7 +8,7 @@ from collections.abc import Callable
 from itertools import count
 
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
-from bot.orchestrator.runtime.scheduler import Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
 from bot.record.inbound import Inbound, InstallationChanged
 from bot.vocabulary import InstallationId
 
@@ -29,7 +29,7 @@ class CauseQueue:
         self._free_slots = max_concurrent
         self._is_blocked = is_blocked
         self._arrival_counter = count()
-        self._queues: dict[InstallationId | None, deque[tuple[int, Signal]]] = {}
+        self._queues: dict[InstallationId | None, deque[tuple[int, WakeSignal]]] = {}
 
     async def acquire(self, inbound: Inbound) -> bool:
         """Wait until ``inbound`` may be handled. Return whether :meth:`release` must be called afterwards.
@@ -42,7 +42,7 @@ class CauseQueue:
         if self._free_slots > 0 and not self._queues and not self._is_blocked(source.installation):
             self._free_slots -= 1
             return True
-        signal = Signal(self._scheduler)
+        signal = WakeSignal(self._scheduler)
         self._queues.setdefault(source.installation, deque()).append(
             (next(self._arrival_counter), signal)
         )

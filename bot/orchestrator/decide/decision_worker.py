@@ -16,7 +16,7 @@ from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.log.errors import Disputed
 from bot.orchestrator.decide.cause_queue import CauseQueue
-from bot.orchestrator.decide.gather import GatherDependencies, Gathered, gather_inputs
+from bot.orchestrator.decide.gather import GatherDependencies, GatheredInputs, gather_inputs
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS
 from bot.orchestrator.decide.repository_recheck import are_lookups_outdated
 from bot.orchestrator.inputs.incoming_text import get_inbound_source, get_ordering_item, is_imported
@@ -29,9 +29,9 @@ from bot.orchestrator.inputs.situation import (
 from bot.orchestrator.inputs.state_keys import list_inbound_keys
 from bot.orchestrator.inputs.text_limits import MIN_ITEMS_LOOKED_UP
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import describe_error_location, describe_failure
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.record.entry import MAX_ENTRY_BYTES
 from bot.record.import_pages import PageListed
 from bot.record.inbound import CommentWritten, Inbound
@@ -103,7 +103,7 @@ class _CauseInProgress:
     It implements ``GatherSources``.
     """
 
-    context: Context
+    context: WorkerContext
     cause: str
     inbound: Inbound
     since: Instant = Instant(0)
@@ -143,7 +143,10 @@ class DecisionWorker:
     """
 
     def __init__(
-        self, context: Context, dependencies: GatherDependencies, survey_barrier: SurveyBarrier
+        self,
+        context: WorkerContext,
+        dependencies: GatherDependencies,
+        survey_barrier: SurveyBarrier,
     ) -> None:
         self._context = context
         self._dependencies = dependencies
@@ -152,8 +155,8 @@ class DecisionWorker:
         )
         self._lanes: dict[Hashable, deque[str]] = {}
         self._queued_causes: set[str] = set()
-        self._last_late_command_ended: dict[RepoId, Signal] = {}
-        self._late_command_signals: dict[str, tuple[Signal | None, Signal]] = {}
+        self._last_late_command_ended: dict[RepoId, WakeSignal] = {}
+        self._late_command_signals: dict[str, tuple[WakeSignal | None, WakeSignal]] = {}
         """For the cause of each late command, two signals: the end of the previous one in its repository, and
         its own end.
         """
@@ -216,7 +219,7 @@ class DecisionWorker:
         ):
             return
         repo = inbound.item.id.repo
-        ended = Signal(context.scheduler)
+        ended = WakeSignal(context.scheduler)
         self._late_command_signals[cause] = self._last_late_command_ended.get(repo), ended
         self._last_late_command_ended[repo] = ended
 
@@ -326,7 +329,7 @@ class DecisionWorker:
         """
         source = get_inbound_source(progress.inbound)
         context = self._context
-        unsuspended_at = context.state.get_access_start_time(
+        unsuspended_at = context.state.get_installation_active_since(
             source.installation if source else None
         )
         if progress.failures == 0:
@@ -367,7 +370,7 @@ class DecisionWorker:
         )
 
     async def _retry_with_fewer_targets(
-        self, progress: _CauseInProgress, gathered: Gathered, size: int
+        self, progress: _CauseInProgress, gathered: GatheredInputs, size: int
     ) -> Duration | None:
         """Prepare to decide again with only as many named items as fit in one entry.
 
@@ -402,7 +405,9 @@ def choose_lane(inbound: Inbound, cause: str) -> Hashable:
     return source.repository.id if source.repository else ("installation", source.installation)
 
 
-def estimate_fitting_targets(inbound: Inbound, targets: int, gathered: Gathered, size: int) -> int:
+def estimate_fitting_targets(
+    inbound: Inbound, targets: int, gathered: GatheredInputs, size: int
+) -> int:
     """Estimate how many named items fit in one entry, given that a decision with ``targets`` of them had
     ``size`` bytes.
 
@@ -415,7 +420,7 @@ def estimate_fitting_targets(inbound: Inbound, targets: int, gathered: Gathered,
 
 
 def make_decision(
-    cause: str, inbound: Inbound, gathered: Gathered, state: State, now: Instant
+    cause: str, inbound: Inbound, gathered: GatheredInputs, state: State, now: Instant
 ) -> Decided | None:
     """Run the rules on ``inbound``, and return the decision as it will be in the log.
 

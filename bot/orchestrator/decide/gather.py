@@ -1,6 +1,6 @@
 """Gathers everything that a decision needs from outside the log. Each input is fetched once and frozen.
 
-It reads the state only to know what to ask. The decision may read only the slice that ``Gathered.wanted``
+It reads the state only to know what to ask. The decision may read only the slice that ``GatheredInputs.wanted``
 names.
 """
 
@@ -30,9 +30,16 @@ from bot.orchestrator.inputs.situation import (
     build_text_request,
     find_text_update,
 )
-from bot.record.detail import Detail, Details
+from bot.record.detail import Details, FeatureDetail
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
-from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
+from bot.record.observed import (
+    AppIdentitySeen,
+    DecisionObservations,
+    ItemLookupResult,
+    MissingAppPermissions,
+    PermissionSeen,
+    RelationPresenceSeen,
+)
 from bot.record.text import Text
 from bot.state.imports import is_scan_installation, is_token_installation
 from bot.state.model import State
@@ -47,16 +54,16 @@ from bot.vocabulary import (
 
 
 @dataclass(frozen=True, slots=True)
-class Gathered:
+class GatheredInputs:
     """The inputs that were gathered for one decision."""
 
     state: State
     """The state that was read while gathering."""
-    app: AppSeen
+    app: AppIdentitySeen
     looked: ParsedTexts
     """The texts that were read from the side table and parsed."""
     permissions: tuple[PermissionSeen, ...] = ()
-    items: tuple[ItemSeen, ...] = ()
+    items: tuple[ItemLookupResult, ...] = ()
     wanted: frozenset[str] = frozenset()
     """The keys of the state that the decision may read."""
     overtaken: CommentId | None = None
@@ -64,11 +71,11 @@ class Gathered:
     """The new texts that the facts will refer to."""
     details: Details = field(default_factory=Details)
 
-    def to_observed(self, at: Instant) -> Observed:
+    def to_observed(self, at: Instant) -> DecisionObservations:
         """Return everything that came from outside the log, in the form in which a decision made at the time
         ``at`` stores it.
         """
-        return Observed(
+        return DecisionObservations(
             at=at,
             app=self.app,
             permissions=self.permissions,
@@ -85,7 +92,7 @@ class GatherDependencies:
     state: Callable[[], State]
     salt: Callable[[], bytes]
     host: str
-    app: AppSeen | None = None
+    app: AppIdentitySeen | None = None
     """Ecos's own account, once GitHub has returned it."""
     rights: dict[RepoId, PermissionCache] = field(default_factory=dict)
     """A cache of permissions for the repositories that are being imported. The import manages it."""
@@ -105,7 +112,7 @@ async def gather_inputs(
     dependencies: GatherDependencies,
     asking: GatherSources,
     targets: int = MAX_TARGETS,
-) -> Gathered:
+) -> GatheredInputs:
     """Fetch what a decision on ``inbound`` needs, including at most ``targets`` of the items that it names.
 
     Raises Outage when GitHub cannot answer now.
@@ -122,7 +129,7 @@ async def gather_inputs(
     lookups = GitHubLookups(inbound, state, app, inputs)
     if is_from_removed_source(inbound, state):
         await repository_recheck.raise_if_repository_returned(asking, inbound, state)
-        return Gathered(state, app, parsed_texts, wanted=frozenset(lookups.read_keys))
+        return GatheredInputs(state, app, parsed_texts, wanted=frozenset(lookups.read_keys))
     read_texts = [
         *filter(
             None, (find_text_update(incoming, parsed_texts) for incoming in text_request.spoken)
@@ -144,7 +151,9 @@ async def gather_inputs(
         has_doctor_command
         and (lacks := await _fetch_missing_grants(asking, installation)) is not None
     ):
-        gathered_details.append(lacks if dependencies.webhooks else Lacks(lacks.permissions))
+        gathered_details.append(
+            lacks if dependencies.webhooks else MissingAppPermissions(lacks.permissions)
+        )
     commands = tuple(lookups.commands)
     awaited = tuple(lookups.list_dependencies())
     request = GatherRequest(
@@ -168,7 +177,7 @@ async def gather_inputs(
             details, texts = await need.ask(request, asking)
             gathered_details += details
             lookups.texts += texts
-    return Gathered(
+    return GatheredInputs(
         state=state,
         app=app,
         looked=parsed_texts,
@@ -183,9 +192,9 @@ async def gather_inputs(
 
 async def _recheck_contradictions(
     asking: GatherSources, inbound: Inbound, state: State
-) -> list[Detail]:
+) -> list[FeatureDetail]:
     """Ask GitHub for the current visibility or relation, if ``inbound`` contradicts the state about one."""
-    details: list[Detail] = []
+    details: list[FeatureDetail] = []
     if (
         visibility_seen := await repository_recheck.recheck_visibility(asking, inbound, state)
     ) is not None:
@@ -197,19 +206,19 @@ async def _recheck_contradictions(
 
 async def _fetch_app_identity(
     asking: GatherSources, inbound: Inbound, dependencies: GatherDependencies
-) -> AppSeen:
+) -> AppIdentitySeen:
     """Fetch ecos's own account, once per process."""
     (answer,) = await _ask(asking, (reader.build_app_call(),))
     slug = reader.read_app(answer).slug
     state = dependencies.state()
     installation = _choose_installation(inbound, state)
     if installation is None:
-        return state.app or AppSeen(slug, UserId(0), dependencies.host)
+        return state.app or AppIdentitySeen(slug, UserId(0), dependencies.host)
     (answer,) = await _ask(asking, (reader.build_bot_user_call(installation, slug),))
     user = reader.read_user(answer)
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")
-    dependencies.app = AppSeen(slug, user.id, dependencies.host)
+    dependencies.app = AppIdentitySeen(slug, user.id, dependencies.host)
     return dependencies.app
 
 
@@ -240,14 +249,16 @@ def _choose_installation(inbound: Inbound, state: State) -> InstallationId | Non
     )
 
 
-async def _fetch_relation(asking: GatherSources, call: Call, target: IssueRef) -> RelationSeen:
+async def _fetch_relation(
+    asking: GatherSources, call: Call, target: IssueRef
+) -> RelationPresenceSeen:
     """Ask GitHub whether a relation exists, after contradictory webhooks."""
 
     async def send(page_call: Call) -> Outcome:
         (outcome,) = await _ask(asking, (page_call,))
         return outcome
 
-    return RelationSeen(await has_native_relation(send, call, target))
+    return RelationPresenceSeen(await has_native_relation(send, call, target))
 
 
 def _has_doctor_command(reading: ParsedText) -> bool:
@@ -257,14 +268,14 @@ def _has_doctor_command(reading: ParsedText) -> bool:
 
 async def _fetch_missing_grants(
     asking: GatherSources, installation: InstallationId | None
-) -> Lacks | None:
+) -> MissingAppPermissions | None:
     """Fetch the permissions and events that ecos needs and does not have in ``installation``; ``None`` if it
     cannot know.
     """
     if installation is None:
         return None
     if is_token_installation(installation):  # GitHub does not say what a token may do
-        return Lacks()
+        return MissingAppPermissions()
     (outcome,) = await _ask(asking, (build_installation_grant_call(installation),))
     try:
         return read_missing_grants(outcome)

@@ -6,7 +6,7 @@ the state that is read.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from bot.commands.command import Command, Mistake, list_command_mentions
+from bot.commands.command import Command, CommandMistake, list_command_mentions
 from bot.commands.parser import parse_terminal_command
 from bot.frozen import dataclass, replace
 from bot.github import reader
@@ -29,18 +29,18 @@ from bot.orchestrator.inputs.state_keys import list_inbound_keys
 from bot.orchestrator.rules import command_table
 from bot.record.inbound import (
     Actor,
-    CommandSubmitted,
     CommentWritten,
+    DashboardCommandSubmitted,
     Inbound,
+    ItemPollDue,
     ItemSnapshot,
     ItemWritten,
-    LookDue,
-    OperatorSpoke,
     RepositorySnapshot,
-    TextDue,
+    TerminalCommandSubmitted,
+    TextRereadDue,
 )
 from bot.record.link import Origin
-from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
+from bot.record.observed import AppIdentitySeen, ItemLookupResult, PermissionSeen
 from bot.record.text import Place, Text, make_salted_text
 from bot.state import keys
 from bot.state.feature_tables.agents import is_registered_bot
@@ -49,7 +49,7 @@ from bot.state.imports import get_items_known_until
 from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS_READ_KEYS
 from bot.state.visibility import may_name_repository
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import (
     FOREVER,
     CommentId,
@@ -89,10 +89,12 @@ class LookupInputs:
 class GitHubLookups:
     """Tracks the permissions, repositories and items to look up on GitHub for one inbound, and the results so far."""
 
-    def __init__(self, inbound: Inbound, state: State, app: AppSeen, inputs: LookupInputs) -> None:
+    def __init__(
+        self, inbound: Inbound, state: State, app: AppIdentitySeen, inputs: LookupInputs
+    ) -> None:
         self.read_keys: set[str] = {*ALWAYS_READ_KEYS, *list_inbound_keys(inbound, state)}
         self.permissions: list[PermissionSeen] = []
-        self.items: dict[IssueRef, ItemSeen] = {}
+        self.items: dict[IssueRef, ItemLookupResult] = {}
         self.texts: list[Text] = []
         self.overtaken: CommentId | None = None
         self.commands: list[tuple[Command, IssueId | None]] = []
@@ -101,10 +103,10 @@ class GitHubLookups:
         self._event_item = get_inbound_item(inbound)
         self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
         self._state = state
-        self._fetches_branches = isinstance(inbound, LookDue)
+        self._fetches_branches = isinstance(inbound, ItemPollDue)
         self._inputs = inputs
-        self._is_scanning = app.is_scanning
-        self._is_imported = is_imported(inbound) and not isinstance(inbound, TextDue)
+        self._is_scanning = app.is_accountless_scan
+        self._is_imported = is_imported(inbound) and not isinstance(inbound, TextRereadDue)
         self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
         self._actors: dict[Actor, None] = {}
         self._fetched_repositories: dict[RepoName, RepositorySnapshot] = {}
@@ -122,12 +124,12 @@ class GitHubLookups:
         for need in DECISION_NEEDS.rows:
             if need.people:
                 self._actors |= dict.fromkeys(need.people(inbound, state))
-        if isinstance(inbound, OperatorSpoke):
+        if isinstance(inbound, TerminalCommandSubmitted):
             command = parse_terminal_command(
                 inbound.words, name_lookup.get_thread_grammar(state, app, None)
             )
             self._add_command_lookups(command, None, None)
-        if isinstance(inbound, CommandSubmitted):
+        if isinstance(inbound, DashboardCommandSubmitted):
             command = parse_terminal_command(
                 inbound.words, name_lookup.get_thread_grammar(state, app, None)
             )
@@ -137,7 +139,7 @@ class GitHubLookups:
         if self._has_same_second_conflict() and not _is_own_edit_of_stored_body(inbound, state):
             self._refs[self._build_event_item_ref()] = FOREVER
         if (
-            isinstance(inbound, LookDue)
+            isinstance(inbound, ItemPollDue)
             and self._event_repository is not None
             and inbound.item in state.items
         ):
@@ -357,7 +359,7 @@ class GitHubLookups:
         for ref, named_at in self._refs.items():
             repository = self._find_repository(ref.repo)
             if repository is None:
-                self.items[ref] = ItemSeen(ref, None, None)
+                self.items[ref] = ItemLookupResult(ref, None, None)
                 continue
             item = IssueId(repository.id, ref.number)
             self.read_keys.add(keys.make_item_key(item))
@@ -372,7 +374,7 @@ class GitHubLookups:
                     installation, IssueRef(repository.name, ref.number)
                 )
             elif ref.repo in self._fetched_repositories:  # known, but not by this name
-                self.items[ref] = ItemSeen(ref, None, repository)
+                self.items[ref] = ItemLookupResult(ref, None, repository)
         called_repositories = {ref.repo for ref in calls}
         for ref in self._refs:
             installation = self._choose_installation(ref)
@@ -395,7 +397,7 @@ class GitHubLookups:
         requested_ref = repository and IssueRef(repository.name.casefold(), ref.number)
         actual_ref = fetched and IssueRef(fetched.repository.casefold(), fetched.number)
         if fetched is None or repository is None:
-            self.items[ref] = ItemSeen(ref, None, repository)
+            self.items[ref] = ItemLookupResult(ref, None, repository)
             return
         item_id = IssueId(repository.id, ref.number)
         item = stored_item = self._state.items.get(item_id) if ref in self._unserved_refs else None
@@ -410,16 +412,16 @@ class GitHubLookups:
             fetched.updated_at,
         ):
             item = self._build_snapshot(item_id, fetched)
-        self.items[ref] = ItemSeen(ref, item, repository, fetched.marks.not_planned)
+        self.items[ref] = ItemLookupResult(ref, item, repository, fetched.marks.not_planned)
 
     def _add_command_lookups(
-        self, command: Command | Mistake, thread: IssueId | None, writer: Actor | None
+        self, command: Command | CommandMistake, thread: IssueId | None, writer: Actor | None
     ) -> None:
         """Note what must be looked up for a ``command`` by ``writer`` in ``thread``. Both are ``None`` on the
         terminal.
         """
         self._add_mentions(list_command_mentions(command), None, FOREVER)
-        if isinstance(command, Mistake):
+        if isinstance(command, CommandMistake):
             return
         self.commands.append((command, thread))
         self._add_dependencies(command_table.list_added_dependencies(command), None, writer)
@@ -434,7 +436,7 @@ class GitHubLookups:
 
     def _add_mentions(
         self,
-        mentions: Iterable[Mention],
+        mentions: Iterable[ItemMention],
         written_in: RepositorySnapshot | None,
         written_at: Instant,
     ) -> None:
@@ -462,7 +464,7 @@ class GitHubLookups:
 
     def _add_dependencies(
         self,
-        mentions: Iterable[Mention],
+        mentions: Iterable[ItemMention],
         written_in: RepositorySnapshot | None,
         writer: Actor | None,
     ) -> None:

@@ -13,10 +13,10 @@ from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json
 from bot.github.comment import build_comment_call, read_comment_body
-from bot.github.objects import GHOST, Account, Pull, parse_shape, to_actor, to_instant
+from bot.github.objects import GHOST, GitHubAccount, Pull, parse_shape, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reconcile import read_date_header
-from bot.github.thumbs import Reaction, build_reactions_call
+from bot.github.thumbs import GitHubReaction, build_reactions_call
 from bot.github.writes.marker import (
     FAILURE_MARK,
     build_reply_marker,
@@ -38,10 +38,10 @@ from bot.record.observed import (
     LATE_COMMAND_AGE,
     OTHER_STAND_IN_USER_ID,
     Change,
-    EarlierAnswer,
-    Hindrance,
+    CommandsReadLate,
+    EarlierCommandOutcome,
+    LateCommandSkipReason,
     PermissionSeen,
-    ReadLate,
 )
 from bot.state.feature_tables.standing_back import KeptAnswer
 from bot.state.visibility import may_readers_know
@@ -57,7 +57,10 @@ from bot.vocabulary import (
 )
 
 T = TypeVar("T")
-_HINDRANCE_BY_EVENT = {"reopened": Hindrance.REOPENED, "renamed": Hindrance.EDITED}
+_HINDRANCE_BY_EVENT = {
+    "reopened": LateCommandSkipReason.REOPENED,
+    "renamed": LateCommandSkipReason.EDITED,
+}
 _REPLY_ORDINAL = 1
 """The position of the reply among the actions for a command. It follows the 👀 reaction."""
 
@@ -67,7 +70,7 @@ async def look_up_late_commands(
     rights: Sequence[PermissionSeen],
     request: GatherRequest,
     asking: GatherSources,
-) -> list[ReadLate]:
+) -> list[CommandsReadLate]:
     """Return, for each of the ``texts`` that has late commands, what has happened since it was written.
 
     A command that has an answer already counts as late. A command that is in time, and was written after the
@@ -82,7 +85,7 @@ async def _look_up_text(
     rights: Sequence[PermissionSeen],
     request: GatherRequest,
     asking: GatherSources,
-) -> ReadLate | None:
+) -> CommandsReadLate | None:
     """Return what has happened since the commands of one text were written; ``None`` if it has no late
     command to answer.
     """
@@ -119,16 +122,16 @@ async def _look_up_text(
         return None
     earlier = await thread.read_earlier_answer(reactions)
     lacks_reaction = False
-    if earlier is EarlierAnswer.NONE:
+    if earlier is EarlierCommandOutcome.NONE:
         earlier = await thread.read_earlier_reply()
-        lacks_reaction = earlier is not EarlierAnswer.NONE
-    if age < LATE_COMMAND_AGE and earlier is EarlierAnswer.NONE:
+        lacks_reaction = earlier is not EarlierCommandOutcome.NONE
+    if age < LATE_COMMAND_AGE and earlier is EarlierCommandOutcome.NONE:
         return None
     later_changes = await _find_changes(read_text, thread) if has_rights else ()
-    replies = await thread.list_replies() if earlier is EarlierAnswer.FAILED else []
+    replies = await thread.list_replies() if earlier is EarlierCommandOutcome.FAILED else []
     counted = tuple(digest for reply in replies for digest in parse_counted_commands_mark(reply))
     rounded_age = Duration(age - age % HOUR)
-    return ReadLate(
+    return CommandsReadLate(
         origin=incoming.origin,
         age=rounded_age,
         earlier=earlier,
@@ -140,7 +143,7 @@ async def _look_up_text(
 
 async def look_up_earlier_answer(
     kept_answer: KeptAnswer, request: GatherRequest, asking: GatherSources
-) -> ReadLate | None:
+) -> CommandsReadLate | None:
     """Ask GitHub how much of ``kept_answer`` any installation has already posted. Return ``None`` if its
     command is gone.
     """
@@ -164,12 +167,12 @@ async def look_up_earlier_answer(
             return None
     call = build_reactions_call(installation, repository.name, origin)
     earlier = await thread.read_earlier_answer(await thread.send(call) if call else None)
-    if earlier is not EarlierAnswer.NONE:
-        return ReadLate(origin, Duration(0), earlier)
+    if earlier is not EarlierCommandOutcome.NONE:
+        return CommandsReadLate(origin, Duration(0), earlier)
     markers = {find_marker(reply) for reply in await thread.list_replies()}
     if markers.isdisjoint(map(build_reply_marker, kept_answer.replies)):
-        return ReadLate(origin, Duration(0))
-    return ReadLate(origin, Duration(0), EarlierAnswer.RAN, lacks_reaction=True)
+        return CommandsReadLate(origin, Duration(0))
+    return CommandsReadLate(origin, Duration(0), EarlierCommandOutcome.RAN, lacks_reaction=True)
 
 
 async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> tuple[Change, ...]:
@@ -180,7 +183,7 @@ async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> 
     subjects = [
         get_command_subject(command) for command in commands if isinstance(command, Command)
     ]
-    watched: dict[IssueId, set[Hindrance]] = {}
+    watched: dict[IssueId, set[LateCommandSkipReason]] = {}
     found_changes: list[Change] = []
     for subject in subjects:
         named_items = (
@@ -193,7 +196,7 @@ async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> 
                 for other in list_watched_items(item, subject, state):
                     watched.setdefault(other, set()).update(relevant)
         if await thread.is_revoked(subject, read_text.incoming.origin):
-            found_changes.append(Change(thread.id, Hindrance.OVERRULED))
+            found_changes.append(Change(thread.id, LateCommandSkipReason.OVERRULED))
     for item, hindrances in watched.items():
         if item == thread.id:
             found_changes += await thread.list_changes(hindrances)
@@ -236,15 +239,15 @@ class _ItemHistoryReader:
         (outcome,) = await ask_github(self.asking, (call,), self.installation)
         return outcome
 
-    async def read_earlier_answer(self, outcome: Outcome | None) -> EarlierAnswer:
+    async def read_earlier_answer(self, outcome: Outcome | None) -> EarlierCommandOutcome:
         """Return how a command was answered before, judging by its reactions in ``outcome``: 👀 with 🚀 or 😕.
 
         After a backup was restored, ecos's reactions may look like its user's. So those of anybody who may
         write count too.
         """
         if outcome is None or reader.require_answer(outcome, "reactions").status != 200:
-            return EarlierAnswer.NONE
-        reactions = reader.parse_answer(outcome, list[Reaction], "reactions")
+            return EarlierCommandOutcome.NONE
+        reactions = reader.parse_answer(outcome, list[GitHubReaction], "reactions")
         for eyes in reactions:
             if eyes.content != action.Reaction.EYES.value or eyes.user is None:
                 continue
@@ -255,10 +258,10 @@ class _ItemHistoryReader:
             if not has_failed and action.Reaction.ROCKET.value not in user_reactions:
                 continue
             if eyes.user.id == self.asked.app.user or await self._may_write(eyes.user):
-                return EarlierAnswer.FAILED if has_failed else EarlierAnswer.RAN
-        return EarlierAnswer.NONE
+                return EarlierCommandOutcome.FAILED if has_failed else EarlierCommandOutcome.RAN
+        return EarlierCommandOutcome.NONE
 
-    async def read_earlier_reply(self) -> EarlierAnswer:
+    async def read_earlier_reply(self) -> EarlierCommandOutcome:
         """Return how a command was answered before, judging by the reply that ecos itself has posted for this cause."""
         marker = build_reply_marker(action.make_action_id(self.asked.cause, _REPLY_ORDINAL))
         for comment in await self._list_later_comments():
@@ -268,8 +271,12 @@ class _ItemHistoryReader:
                 and comment.user.id == self.asked.app.user
                 and find_marker(body) == marker
             ):
-                return EarlierAnswer.FAILED if marker + FAILURE_MARK in body else EarlierAnswer.RAN
-        return EarlierAnswer.NONE
+                return (
+                    EarlierCommandOutcome.FAILED
+                    if marker + FAILURE_MARK in body
+                    else EarlierCommandOutcome.RAN
+                )
+        return EarlierCommandOutcome.NONE
 
     async def list_replies(self) -> list[str]:
         """Return the bodies of the later comments that this or any other installation of ecos wrote."""
@@ -297,7 +304,7 @@ class _ItemHistoryReader:
                 return True
         return False
 
-    async def list_changes(self, relevant: set[Hindrance]) -> list[Change]:
+    async def list_changes(self, relevant: set[LateCommandSkipReason]) -> list[Change]:
         """Return those of the ``relevant`` changes that have happened to the item. What ecos did itself does
         not count.
         """
@@ -309,21 +316,25 @@ class _ItemHistoryReader:
         parsed = reader.convert_issue(item)
         if parsed.updated_at <= self.since:
             return []
-        happened = set[Hindrance]()
+        happened = set[LateCommandSkipReason]()
         is_closed_since = (
             parsed.state is not ItemState.OPEN and (parsed.closed_at or 0) > self.since
         )
         if is_closed_since and not self._is_ecos(item_json.get("closed_by")):
-            happened.add(Hindrance.CLOSED)
+            happened.add(LateCommandSkipReason.CLOSED)
         if relevant.intersection(_HINDRANCE_BY_EVENT.values()):
             happened |= await self._fetch_event_hindrances()
-        if Hindrance.EDITED in relevant and await self._is_edited(item.node_id):
-            happened.add(Hindrance.EDITED)
-        if Hindrance.PUSHED in relevant and item.pull_request and await self._has_new_head():
-            happened.add(Hindrance.PUSHED)
+        if LateCommandSkipReason.EDITED in relevant and await self._is_edited(item.node_id):
+            happened.add(LateCommandSkipReason.EDITED)
+        if (
+            LateCommandSkipReason.PUSHED in relevant
+            and item.pull_request
+            and await self._has_new_head()
+        ):
+            happened.add(LateCommandSkipReason.PUSHED)
         return [
             Change(self.id, hindrance)
-            for hindrance in Hindrance
+            for hindrance in LateCommandSkipReason
             if hindrance in happened & relevant
         ]
 
@@ -334,7 +345,7 @@ class _ItemHistoryReader:
         parse_page = partial(changes.parse_entries, shape=ChangedComment, subject="comments")
         return [listed.read for listed in await self._fetch_all_pages(call, parse_page)]
 
-    async def _fetch_event_hindrances(self) -> set[Hindrance]:
+    async def _fetch_event_hindrances(self) -> set[LateCommandSkipReason]:
         """Return whether the item was reopened or renamed after ``since``, as a set of hindrances."""
         parse_page = partial(changes.parse_entries, shape=IssueEvent, subject="issue events")
         events = await self._fetch_all_pages(
@@ -376,7 +387,7 @@ class _ItemHistoryReader:
         except reader.NotOffered:
             return ()
 
-    async def _may_write(self, account: Account | None) -> bool:
+    async def _may_write(self, account: GitHubAccount | None) -> bool:
         person = to_actor(account, GHOST)
         if person.bot or not person.login:
             return False

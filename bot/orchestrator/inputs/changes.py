@@ -14,7 +14,13 @@ from bot.orchestrator.inputs.visibility import (
     get_link_repos,
 )
 from bot.record.action import Action
-from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue, WorkFailed
+from bot.record.inbound import (
+    BackgroundWorkFailed,
+    Inbound,
+    InstallationChanged,
+    ItemRefreshSweepDue,
+    RepositoryChanged,
+)
 from bot.record.link import Link
 from bot.state import table
 from bot.state.feature_tables import silence
@@ -93,8 +99,8 @@ def compute_changes(inbound: Inbound, before: State, after: State) -> DecisionCh
             if _get_item_appearance(before, item) != _get_item_appearance(after, item)
         ]
     )
-    items_to_recheck = inbound.items if isinstance(inbound, SweepDue) else ()
-    if isinstance(inbound, WorkFailed) and inbound.item is not None:
+    items_to_recheck = inbound.items if isinstance(inbound, ItemRefreshSweepDue) else ()
+    if isinstance(inbound, BackgroundWorkFailed) and inbound.item is not None:
         items_to_recheck = (inbound.item,)
     return DecisionChanges(
         before=before,

@@ -13,13 +13,13 @@ from bot.record.fact import Fact
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.observed import EarlierAnswer, Hindrance, ReadLate
+from bot.record.observed import CommandsReadLate, EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.state.model import State
 from bot.state.visibility import may_name_repository, may_readers_know
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 OPERATOR = UserId(0)
@@ -40,20 +40,22 @@ class Speaker:
     repository: RepositorySnapshot | None = None
     """The repository of the thread. It is None on the terminal, where every item may be named."""
     shown: TextId | None = None
-    """The version of the draft or the wait that the dashboard showed, as in ``CommandSubmitted``."""
-    late: ReadLate | None = None
+    """The version of the draft or the wait that the dashboard showed, as in ``DashboardCommandSubmitted``."""
+    late: CommandsReadLate | None = None
     """What happened meanwhile, if the command is read long after it was written."""
 
     @property
     def was_answered(self) -> bool:
         """Whether ecos has already finished answering the command, in another installation or before a restore."""
         late = self.late
-        return not (late is None or late.earlier is EarlierAnswer.NONE or late.lacks_reaction)
+        return not (
+            late is None or late.earlier is EarlierCommandOutcome.NONE or late.lacks_reaction
+        )
 
     @property
     def has_run(self) -> bool:
         """Whether an earlier answer of ecos, finished or not, said that the command ran."""
-        return self.late is not None and self.late.earlier is EarlierAnswer.RAN
+        return self.late is not None and self.late.earlier is EarlierCommandOutcome.RAN
 
     def is_late_and_written_before(self, later: Instant) -> bool:
         """Return whether the command is read late and was written before the time ``later``."""
@@ -79,11 +81,11 @@ class CommandAnswer:
 class CommandSubject:
     """Describes what a command refers to. A command that is read late runs only if its subject has not changed."""
 
-    items: tuple[Mention | None, ...] = ()
+    items: tuple[ItemMention | None, ...] = ()
     """The items that the command refers to. None stands for the item of the thread."""
-    hindered_by: tuple[Hindrance, ...] = ()
+    hindered_by: tuple[LateCommandSkipReason, ...] = ()
     """The kinds of changes to ``items`` after which a late command does not run."""
-    inspects: tuple[Hindrance, ...] = ()
+    inspects: tuple[LateCommandSkipReason, ...] = ()
     """The kinds of changes that the command's handler judges itself. It finds them in ``Speaker.late``."""
     matter: str = ""
     """The name of what the command sets or undoes at ``items``.
@@ -125,9 +127,9 @@ class CommandHandler(Generic[AnyCommand]):
     """Returns the links that the command may remove, as far as they are known in advance."""
     in_order: bool = False
     """Whether the command sees the effects of earlier ``in_order`` commands in the same text."""
-    awaits: Callable[[AnyCommand], Iterable[Mention]] = lambda _: ()
+    awaits: Callable[[AnyCommand], Iterable[ItemMention]] = lambda _: ()
     """Returns the mentions of the dependencies that the command adds."""
-    regroups: Callable[[AnyCommand], Iterable[Mention | None]] = lambda _: ()
+    regroups: Callable[[AnyCommand], Iterable[ItemMention | None]] = lambda _: ()
     """Returns the items whose parts, parents or originals the command may change. None is the thread's item."""
     subject: Callable[[AnyCommand], CommandSubject] = lambda _: CommandSubject()
     """Returns what the command refers to, which decides whether it still runs if it is read late."""
@@ -150,17 +152,19 @@ def get_speaker_right(repo: RepoId, speaker: Speaker, situation: Situation) -> P
     return situation.get_permission(speaker.provenance.by, repo)
 
 
-def build_claim_holder(speaker: Speaker, state: State) -> Holder:
+def build_claim_holder(speaker: Speaker, state: State) -> ClaimHolder:
     """Return the speaker as the holder of a claim: the terminal, a registered agent or a person."""
     if speaker.origin is None:
         return TERMINAL_HOLDER
     login = speaker.provenance.login
     agent = find_agent_by_bot_login(login, state)
-    return Holder(agent.name, login) if agent else Holder("", login, speaker.provenance.by)
+    return (
+        ClaimHolder(agent.name, login) if agent else ClaimHolder("", login, speaker.provenance.by)
+    )
 
 
 def find_other_repository(
-    mention: Mention | None, where: RepositorySnapshot | None, state: State
+    mention: ItemMention | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
     """Yield the repository of ``mention`` if it differs from ``where`` and the readers of ``where`` may know of it."""
     resolved = name_lookup.look_up_mention(mention, where, state) if mention else None
@@ -174,7 +178,7 @@ def find_other_repository(
 
 
 def predict_command_item(
-    mention: Mention | None, thread_item: IssueId, where: RepositorySnapshot, state: State
+    mention: ItemMention | None, thread_item: IssueId, where: RepositorySnapshot, state: State
 ) -> IssueId | None:
     """Return the item that :func:`resolve_command_item` will find in a thread, as far as that is known in advance.
 
@@ -187,7 +191,7 @@ def predict_command_item(
 
 
 def resolve_command_item(
-    mention: Mention | None,
+    mention: ItemMention | None,
     slot: ArgumentSlot,
     command: Command,
     speaker: Speaker,

@@ -6,7 +6,7 @@ All functions are pure.
 from collections.abc import Collection, Iterator
 from hashlib import sha256
 
-from bot.github.writes.task import Performed, Task
+from bot.github.writes.task import WritePerformed, WriteTask
 from bot.orchestrator.inputs.situation import TextUpdate
 from bot.record.action import Action, React, Reaction, Reply, Unreact
 from bot.record.comment import CommentKind, split_comment_id
@@ -72,11 +72,11 @@ def is_obsolete_reply(action: Action, state: State) -> bool:
     return not _get_thread_mistakes(action.item, state).intersection(action.mistaken)
 
 
-def skip_obsolete_reply(task: Task, state: State) -> Performed | None:
+def skip_obsolete_reply(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt that marks ``task`` as done if its reply became obsolete before it was written, or else None."""
     if task.tries.uncertain or not is_obsolete_reply(task.action, state):
         return None
-    return Performed(status=0, as_of=task.as_of, already=True)
+    return WritePerformed(status=0, as_of=task.as_of, already=True)
 
 
 def get_recorded_mistakes(origin: Origin, state: State) -> frozenset[str]:

@@ -8,9 +8,9 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, Inbound, ItemSnapshot
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.text import Text
 from bot.registry import Registry
 from bot.state.model import State
@@ -31,7 +31,7 @@ class GatherSources(Protocol):
 class AwaitedItem:
     """An item whose state a decision checks on GitHub, with the data that is needed to fetch it.
 
-    It is a dependency of an open item, or the item of a ``LookDue``.
+    It is a dependency of an open item, or the item of a ``ItemPollDue``.
     """
 
     item: ItemSnapshot
@@ -51,7 +51,7 @@ class GatherRequest:
     own: InstallationId | None
     """The installation of the repository where the event happened."""
     salt: Callable[[], bytes]
-    app: AppSeen
+    app: AppIdentitySeen
     awaited: tuple[AwaitedItem, ...]
     wanted: set[str]
     """The state keys that the decision reads. A feature adds those that an answer from GitHub makes necessary."""
@@ -61,7 +61,7 @@ class GatherRequest:
     """The time of gathering. After a sleep it is far later than the last entry of the log."""
 
 
-GatheredDetails = tuple[tuple[Detail, ...], tuple[Text, ...]]
+GatheredDetails = tuple[tuple[FeatureDetail, ...], tuple[Text, ...]]
 """The details that a feature gathered, and the new texts that they name."""
 
 

@@ -11,7 +11,7 @@ from operator import attrgetter
 
 from bot.frozen import dataclass
 from bot.record.action import Restore
-from bot.record.fact import BodySeen
+from bot.record.fact import ItemBodyTextSeen
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.state.maintained_aspects import maintains_part_of_body
 from bot.state.model import State
@@ -21,7 +21,9 @@ from bot.vocabulary import Instant, TextId, UserId
 TextContents = Mapping[TextId, str]
 
 
-def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[BodySeen, ...]:
+def list_body_edits(
+    inbound: Inbound, state: State, own_user: UserId
+) -> tuple[ItemBodyTextSeen, ...]:
     """Return the facts that record the edit of a body which ``inbound`` reports, if the edit must be stored.
 
     The first edit of an item is preceded by a fact for the body that was known before.
@@ -30,11 +32,15 @@ def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[B
         return ()
     if inbound.moved_from is not None:
         # ecos may take its section out of the body that was transferred
-        return (BodySeen(inbound.item.id, inbound.item.body, inbound.item.updated_at),)
+        return (ItemBodyTextSeen(inbound.item.id, inbound.item.body, inbound.item.updated_at),)
     if inbound.change is not ItemChange.EDITED:
         return ()
     if inbound.relayed:  # it counts as a person's edit right after the one that it is based on
-        return (BodySeen(inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)),)
+        return (
+            ItemBodyTextSeen(
+                inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)
+            ),
+        )
     item = inbound.item
     is_own_edit = inbound.source.sender.id == own_user
     known_item = state.items.get(item.id)
@@ -42,14 +48,14 @@ def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[B
     is_maintained = has_stored_edits or maintains_part_of_body(item.id, state)
     if known_item is None or not (is_own_edit or (is_maintained and inbound.rewritten)):
         return ()
-    edit = BodySeen(
+    edit = ItemBodyTextSeen(
         item.id, item.body, item.updated_at, is_own_edit, inbound.replaced if is_own_edit else None
     )
     if has_stored_edits:
         return (edit,)
     # if a webhook newer than this edit has shown that body already, the order of the two is unknown
     is_known_body_older = known_item.updated_at <= item.updated_at
-    earlier_body = BodySeen(
+    earlier_body = ItemBodyTextSeen(
         item.id, known_item.body, item.created_at if is_known_body_older else item.updated_at
     )
     return earlier_body, edit
@@ -72,10 +78,10 @@ def list_texts_to_compare(inbound: Inbound, state: State, own_user: UserId) -> I
 
 
 @dataclass(frozen=True, slots=True)
-class _Edit:
+class _BodyEdit:
     """One edit of a body, together with the content of its texts."""
 
-    seen: BodySeen
+    seen: ItemBodyTextSeen
     words: str | None
     """The body after the edit. It is None if the text was erased, and then matches nothing."""
     replaced: str | None
@@ -98,7 +104,7 @@ def find_lost_edits(
         return ()
     item = new_edits[0].item
     edits = [
-        _Edit(
+        _BodyEdit(
             body_seen,
             _get_normalized_content(body_seen.text, contents),
             body_seen.replaced and _get_normalized_content(body_seen.replaced, contents),
@@ -145,10 +151,10 @@ def find_lost_edits(
 
 def _find_overwritten_edit(
     current_words: str,
-    human_edits: list[_Edit],
-    own_edits: list[_Edit],
+    human_edits: list[_BodyEdit],
+    own_edits: list[_BodyEdit],
     deliberate_restores: list[tuple[str | None, str | None]],
-) -> _Edit | None:
+) -> _BodyEdit | None:
     """Return the newest edit by a person, if a write of ecos reports replacing it and the body now differs from it.
 
     GitHub's times are in seconds, so several edits may tie for the newest. An edit that ecos replaced in
@@ -175,10 +181,10 @@ def _find_overwritten_edit(
 
 
 def _find_superseded_lost_edit(
-    human_edits: list[_Edit],
-    own_edits: list[_Edit],
+    human_edits: list[_BodyEdit],
+    own_edits: list[_BodyEdit],
     deliberate_restores: list[tuple[str | None, str | None]],
-) -> _Edit | None:
+) -> _BodyEdit | None:
     """Return an edit that ecos overwrote with an older text, which somebody then edited before the first
     webhook came.
     """

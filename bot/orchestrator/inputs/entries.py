@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation, TextUpdate
-from bot.record.fact import EntriesRead, Fact, PlanEntry, PlanOrdering, PlanStep
+from bot.record.fact import Fact, PlanEntriesParsed, PlanEntry, PlanOrdering, PlanOrderingSide
 from bot.record.inbound import (
     ItemSnapshot,
     RepositorySnapshot,
@@ -13,8 +13,14 @@ from bot.record.inbound import (
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
-from bot.text.entries import CountsAsWork, Entry, Ordering, OrderNode, Outline
-from bot.text.mentions import Mention
+from bot.text.entries import (
+    OrderNode,
+    OutlineEntry,
+    PlanOutline,
+    PrecedenceConstraint,
+    WhereCountsAsWork,
+)
+from bot.text.mentions import ItemMention
 from bot.vocabulary import IssueId, UserId
 
 
@@ -26,7 +32,7 @@ def record_plan_entries(
     plan = state.items.get(update.incoming.origin.item)
     if plan is None:
         return
-    outline = update.reading.outline or Outline()
+    outline = update.reading.outline or PlanOutline()
     fact = resolve_outline(
         outline, replace(plan, body=update.incoming.text), where, state, situation.own_user
     )
@@ -35,14 +41,18 @@ def record_plan_entries(
 
 
 def resolve_outline(
-    outline: Outline, plan: ItemSnapshot, where: RepositorySnapshot, state: State, own_user: UserId
-) -> EntriesRead:
+    outline: PlanOutline,
+    plan: ItemSnapshot,
+    where: RepositorySnapshot,
+    state: State,
+    own_user: UserId,
+) -> PlanEntriesParsed:
     """Look up the items in the ``outline`` of the body of ``plan``.
 
     Items that do not exist yet are included: they count once they are linked.
     """
     resolver = _OutlineResolver(plan.id, where, state)
-    return EntriesRead(
+    return PlanEntriesParsed(
         item=plan.id,
         text=plan.body,
         entries=tuple(map(resolver.resolve_entry, outline.entries)),
@@ -60,7 +70,7 @@ class _OutlineResolver:
     where: RepositorySnapshot
     known: State
 
-    def resolve_entry(self, entry: Entry) -> PlanEntry:
+    def resolve_entry(self, entry: OutlineEntry) -> PlanEntry:
         # Other owners' items are followed only as dependencies. Listed as work, they count as plain text.
         own_mentions = [
             mention
@@ -76,7 +86,7 @@ class _OutlineResolver:
             items=items,
             requires=self._find_items(entry.requires),
             cites=self._find_items(other for other in entry.mentions if other not in entry.stands),
-            loose=entry.counts is CountsAsWork.IN_MASTERS,
+            loose=entry.counts is WhereCountsAsWork.IN_MASTERS,
             alternatives=tuple(map(self._find_items, entry.alternatives)),
             in_passing=entry.in_passing and bool(items or is_unresolved),
             citing=entry.citing,
@@ -87,25 +97,25 @@ class _OutlineResolver:
             finished=entry.finished,
         )
 
-    def resolve_ordering(self, ordering: Ordering) -> PlanOrdering:
+    def resolve_ordering(self, ordering: PrecedenceConstraint) -> PlanOrdering:
         earlier = self._resolve_step(ordering.earlier)
         later = self._resolve_step(ordering.later)
         return PlanOrdering(earlier, later, ordering.start, ordering.end)
 
-    def _resolve_step(self, nodes: tuple[OrderNode, ...]) -> PlanStep:
-        return PlanStep(
+    def _resolve_step(self, nodes: tuple[OrderNode, ...]) -> PlanOrderingSide:
+        return PlanOrderingSide(
             entries=tuple(node for node in nodes if isinstance(node, int)),
-            items=self._find_items(node for node in nodes if isinstance(node, Mention)),
+            items=self._find_items(node for node in nodes if isinstance(node, ItemMention)),
         )
 
-    def _find_items(self, mentions: Iterable[Mention]) -> tuple[IssueId, ...]:
+    def _find_items(self, mentions: Iterable[ItemMention]) -> tuple[IssueId, ...]:
         """Return the distinct items that ``mentions`` resolve to, without the plan itself."""
         resolved = (
             name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions
         )
         return tuple(dict.fromkeys(item for _, item in filter(None, resolved) if item != self.plan))
 
-    def _has_unresolved_mention(self, mentions: Iterable[Mention]) -> bool:
+    def _has_unresolved_mention(self, mentions: Iterable[ItemMention]) -> bool:
         return not all(
             name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions
         )

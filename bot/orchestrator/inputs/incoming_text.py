@@ -13,9 +13,12 @@ from bot.record.fact import DELETED_TEXT_TIME
 from bot.record.import_pages import PageListed
 from bot.record.inbound import (
     Actor,
-    CheckAsked,
+    BackgroundWorkFailed,
+    CheckRerunOrActionRequested,
+    CiRunEnded,
     CommentDeleted,
     CommentWritten,
+    CommitsPushed,
     FeatureInbound,
     ImportEnded,
     Inbound,
@@ -23,26 +26,23 @@ from bot.record.inbound import (
     InstallationChanged,
     ItemChange,
     ItemDeleted,
+    ItemRefreshSweepDue,
     ItemSnapshot,
     ItemTransferred,
     ItemWritten,
     MergeGroupChanged,
-    OperatorSpoke,
-    Pushed,
     RelationChanged,
     RepositoryChange,
     RepositoryChanged,
     RepositorySnapshot,
     ReviewDismissed,
     Source,
-    SweepDue,
-    TextDue,
+    TerminalCommandSubmitted,
+    TextRereadDue,
     Webhook,
-    WorkFailed,
-    WorkflowRan,
 )
 from bot.record.link import Origin
-from bot.record.observed import OTHER_STAND_IN_USER_ID, AppSeen
+from bot.record.observed import OTHER_STAND_IN_USER_ID, AppIdentitySeen
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot, is_unregistered_bot
 from bot.state.feature_tables.commands_run import have_commands_run
@@ -105,7 +105,7 @@ class IncomingText:
 
 
 # The union is built only once, since building it takes longer than the isinstance check.
-_INBOUNDS_WITH_SOURCE = Webhook | TextDue | PageListed
+_INBOUNDS_WITH_SOURCE = Webhook | TextRereadDue | PageListed
 _DELETIONS = (RepositoryChange.DELETED, InstallationChange.DELETED)
 
 
@@ -137,7 +137,7 @@ def get_repository_written_in(inbound: Inbound) -> RepositorySnapshot | None:
     """
     if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
         return inbound.moved_from
-    if isinstance(inbound, TextDue):
+    if isinstance(inbound, TextRereadDue):
         return inbound.written_in
     source = get_inbound_source(inbound)
     return source.repository if source is not None else None
@@ -164,15 +164,21 @@ def get_ordering_item(inbound: Inbound) -> IssueId | None:
             return inbound.item
         case RelationChanged(_, link):
             return link.source  # both ends send a webhook, so both must be in one lane
-        case TextDue(_, origin):
+        case TextRereadDue(_, origin):
             return origin.item
         case MergeGroupChanged():
             return inbound.pull
-        case RepositoryChanged() | InstallationChanged() | CheckAsked() | Pushed() | WorkflowRan():
+        case (
+            RepositoryChanged()
+            | InstallationChanged()
+            | CheckRerunOrActionRequested()
+            | CommitsPushed()
+            | CiRunEnded()
+        ):
             return None
-        case FeatureInbound() | WorkFailed():
+        case FeatureInbound() | BackgroundWorkFailed():
             return inbound.item
-        case OperatorSpoke() | SweepDue() | ImportEnded() | PageListed():
+        case TerminalCommandSubmitted() | ItemRefreshSweepDue() | ImportEnded() | PageListed():
             return None
         case _:
             assert_never(inbound)
@@ -194,7 +200,7 @@ def get_changed_repositories(inbound: Inbound) -> frozenset[RepoId]:
 def is_imported(inbound: Inbound) -> bool:
     """Return whether ``inbound`` comes from an import or from reading a text again, and not from a webhook."""
     is_imported_text = isinstance(inbound, (CommentWritten, ItemWritten)) and inbound.imported
-    return is_imported_text or isinstance(inbound, (TextDue, PageListed))
+    return is_imported_text or isinstance(inbound, (TextRereadDue, PageListed))
 
 
 def is_from_removed_source(inbound: Inbound, state: State) -> bool:
@@ -293,7 +299,7 @@ def _mark_if_by_agent(text: IncomingText, state: State, own_user: UserId) -> Inc
 
 
 def find_text_in_inbound(
-    inbound: Inbound, text: TextId, app: AppSeen | None
+    inbound: Inbound, text: TextId, app: AppIdentitySeen | None
 ) -> IncomingText | None:
     """Return the place, writer and time of ``text`` as ``inbound`` contains it, regardless of the state.
 
@@ -327,7 +333,7 @@ def find_text_in_inbound(
 def _extract_texts(inbound: Inbound, state: State, own_user: UserId) -> tuple[IncomingText, ...]:
     """Return the texts of ``inbound`` that may be new, each with its writer. Texts of agents are not marked yet."""
     match inbound:
-        case TextDue():
+        case TextRereadDue():
             return _extract_reread_text(inbound, state)
         case PageListed():
             return tuple(
@@ -391,7 +397,7 @@ def _is_body_replaced_by_ecos(item: ItemSnapshot, state: State) -> bool:
     )
 
 
-def _extract_reread_text(due: TextDue, state: State) -> tuple[IncomingText, ...]:
+def _extract_reread_text(due: TextRereadDue, state: State) -> tuple[IncomingText, ...]:
     """Return the text that ``due`` asks to read again, with its known author, if the text is still in its place."""
     origin = due.origin
     item = state.items.get(due.origin.item)

@@ -6,16 +6,16 @@ webhooks of a transfer come in any order, so whichever is second passes the conf
 
 from collections.abc import Iterator
 
-from bot.record.fact import EvidenceStated
-from bot.record.link import LinkVouched, Origin
+from bot.record.fact import LinkEvidenceStated
+from bot.record.link import LinkMentionConfirmed, Origin
 from bot.state.fold.transfers import move_link
 from bot.state.model import State, Statement
 from bot.vocabulary import IssueId, Permission
 
 
 def transfer_link_confirmations(
-    old_item: IssueId, new_item: IssueId, description: Statement | EvidenceStated, state: State
-) -> Iterator[LinkVouched]:
+    old_item: IssueId, new_item: IssueId, description: Statement | LinkEvidenceStated, state: State
+) -> Iterator[LinkMentionConfirmed]:
     """Confirm each link in the ``description`` of ``new_item`` that the known description of ``old_item`` confirms."""
     old_statement = state.statements.get(Origin(old_item))
     has_right = description.provenance.right.is_at_least(Permission.TRIAGE)
@@ -28,4 +28,6 @@ def transfer_link_confirmations(
         if moved_link in stated_links and record.is_confirmed_by_text(Origin(old_item)):
             provenance = record.vouched.provenance if record.vouched else old_statement.provenance
             texts = record.vouched.texts if record.vouched else ()
-            yield LinkVouched(moved_link, provenance, tuple(sorted({*texts, description.text})))
+            yield LinkMentionConfirmed(
+                moved_link, provenance, tuple(sorted({*texts, description.text}))
+            )

@@ -11,15 +11,15 @@ from operator import is_
 
 from bot.frozen import dataclass
 from bot.record.inbound import RepositorySnapshot
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.record.policy import Alias, Policy
 from bot.state.imports import is_scan_installation
 from bot.state.model import Repository, State
 from bot.state.repo_settings import resolve_settings
 from bot.state.table import Table
 from bot.state.visibility import may_name_repository
-from bot.text.mentions import Mention
-from bot.text.relations import Grammar, RelationWord, build_grammar
+from bot.text.mentions import ItemMention
+from bot.text.relations import DirectedRelation, GrammarSettings, build_grammar_settings
 from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 
 
@@ -199,7 +199,9 @@ def build_name_resolver(where: RepositorySnapshot | None, state: State) -> Short
     )
 
 
-def get_thread_grammar(state: State, app: AppSeen, where: RepositorySnapshot | None) -> Grammar:
+def get_thread_grammar(
+    state: State, app: AppIdentitySeen, where: RepositorySnapshot | None
+) -> GrammarSettings:
     """Return the grammar for parsing texts in a thread of ``where``, with its relation words and short names.
 
     The result is cached.
@@ -212,8 +214,8 @@ def get_thread_grammar(state: State, app: AppSeen, where: RepositorySnapshot | N
     if cached is not None and all(map(is_, cached[0], inputs)):
         return cached[1]
     rows = reversed(resolve_settings(state, where).words)  # the first one counts
-    words = {row.words: RelationWord(row.relation, row.inverse) for row in rows}
-    base_grammar = build_grammar(words=words, hosts=(app.host,), slug=app.slug)
+    words = {row.words: DirectedRelation(row.relation, row.inverse) for row in rows}
+    base_grammar = build_grammar_settings(words=words, hosts=(app.host,), slug=app.slug)
     thread_grammar = replace(base_grammar, aliases=build_name_resolver(where, state))
     if len(_GRAMMAR_CACHE) >= MAX_CACHED_GRAMMARS:
         _GRAMMAR_CACHE.clear()
@@ -223,7 +225,7 @@ def get_thread_grammar(state: State, app: AppSeen, where: RepositorySnapshot | N
 
 MAX_CACHED_GRAMMARS = 64
 _GRAMMAR_CACHE: dict[
-    tuple[AppSeen, RepositorySnapshot | None], tuple[tuple[object, ...], Grammar]
+    tuple[AppIdentitySeen, RepositorySnapshot | None], tuple[tuple[object, ...], GrammarSettings]
 ] = {}
 """A cache of the last grammar for each repository, with the objects that it was made from."""
 
@@ -235,7 +237,7 @@ def is_in_ecosystem(name: RepoName, where: RepositorySnapshot | None, state: Sta
 
 
 def find_foreign_ref(
-    mention: Mention, where: RepositorySnapshot | None, state: State
+    mention: ItemMention, where: RepositorySnapshot | None, state: State
 ) -> IssueRef | None:
     """Return the item that ``mention`` names if it belongs to an owner outside the ecosystem, or else None."""
     if mention.owner is None or mention.repo is None:
@@ -248,7 +250,7 @@ def find_foreign_ref(
 
 
 def resolve_mention(
-    mention: Mention, where: RepositorySnapshot | None, state: State
+    mention: ItemMention, where: RepositorySnapshot | None, state: State
 ) -> IssueRef | None:
     """Return the repository name and number that ``mention`` refers to when it is written in a thread of ``where``.
 
@@ -269,7 +271,7 @@ def resolve_mention(
 
 
 def look_up_mention(
-    mention: Mention, where: RepositorySnapshot | None, state: State
+    mention: ItemMention, where: RepositorySnapshot | None, state: State
 ) -> tuple[Repository, IssueId] | None:
     """Return the repository and the item id for ``mention``, written in a thread of ``where``, or None.
 

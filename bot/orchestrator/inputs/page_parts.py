@@ -4,12 +4,12 @@ All functions are pure.
 """
 
 from bot.record.import_pages import PageListed
-from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextDue
+from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextRereadDue
 from bot.state import keys
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId
 
-PagePart = ItemWritten | TextDue | RelationChanged
+PagePart = ItemWritten | TextRereadDue | RelationChanged
 
 
 def split_page(page: PageListed) -> list[PagePart]:
@@ -35,13 +35,13 @@ def split_page(page: PageListed) -> list[PagePart]:
     ]
 
 
-def list_page_texts(page: PageListed) -> list[TextDue]:
+def list_page_texts(page: PageListed) -> list[TextRereadDue]:
     """Return an inbound for each text of ``page``, which asks to read that text."""
     source = page.source
     repository = page.source.repository
     assert repository is not None, "a page lists one repository"
     return [
-        TextDue(
+        TextRereadDue(
             source=source,
             origin=listed_text.origin,
             text=listed_text.text,
@@ -73,5 +73,5 @@ def is_overtaken(part: PagePart, page: PageListed, state: State) -> bool:
             return is_end_removed or (
                 link in state.links and bool(state.links[link].native.heard_at)
             )
-        case TextDue():
+        case TextRereadDue():
             return False  # a text that is no longer in its place is not read

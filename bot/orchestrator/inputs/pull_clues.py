@@ -9,16 +9,23 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs.incoming_text import get_inbound_item
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.import_pages import PageListed
-from bot.record.inbound import Inbound, ItemChange, ItemSnapshot, ItemWritten, LookDue, TextDue
-from bot.record.link import Clue
+from bot.record.inbound import (
+    Inbound,
+    ItemChange,
+    ItemPollDue,
+    ItemSnapshot,
+    ItemWritten,
+    TextRereadDue,
+)
+from bot.record.link import InferredLinkClue
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.graph import find_inferred_proofs
 from bot.state.model import State
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.text.pull_names import find_issues_in_title
-from bot.text.relations import Grammar
+from bot.text.relations import GrammarSettings
 from bot.vocabulary import ItemKind, TextId
 
 
@@ -27,7 +34,7 @@ class PullClues:
     """The issues that the title and the branch name of a pull request point to."""
 
     pull: ItemSnapshot
-    titles: Mapping[TextId, tuple[Mention, ...]]
+    titles: Mapping[TextId, tuple[ItemMention, ...]]
     """The items that the known title and the inbound's title each name.
 
     Only the decision finds out which title is the current one.
@@ -43,7 +50,7 @@ def list_pull_titles(inbound: Inbound, state: State) -> Iterator[TextId]:
 
 
 def read_pull_clues(
-    inbound: Inbound, state: State, contents: Mapping[TextId, str], grammar: Grammar
+    inbound: Inbound, state: State, contents: Mapping[TextId, str], grammar: GrammarSettings
 ) -> Iterator[PullClues]:
     """Yield the issues that the title and branch of each pull request in ``inbound`` point to.
 
@@ -64,9 +71,9 @@ def _list_pulls(inbound: Inbound, state: State) -> Iterator[tuple[ItemSnapshot, 
     match inbound:
         case PageListed():
             candidates = [(state.items.get(pull.item), pull.branches) for pull in inbound.pulls]
-        case LookDue() if not is_upstream(inbound.item, state):
+        case ItemPollDue() if not is_upstream(inbound.item, state):
             candidates = [(state.items.get(inbound.item), None)]
-        case TextDue() if not inbound.origin.comment:
+        case TextRereadDue() if not inbound.origin.comment:
             candidates = [(state.items.get(inbound.origin.item), None)]
         case ItemWritten():
             candidates = [(inbound.item, inbound.branches)]
@@ -105,4 +112,6 @@ def _find_branch_number(pull: ItemSnapshot, shown_branches: Branches | None, sta
         return branches.number
     # The branches of a closed pull request are not kept.
     proofs = find_inferred_proofs(state, pull.id)
-    return next((link.target.number for link, proof in proofs if proof.clue is Clue.BRANCH), 0)
+    return next(
+        (link.target.number for link, proof in proofs if proof.clue is InferredLinkClue.BRANCH), 0
+    )

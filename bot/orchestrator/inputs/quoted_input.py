@@ -1,11 +1,11 @@
 """Lets the message about a mistaken command quote the words that are wrong.
 
-A comment's words are in the side table. A terminal line is in the log itself, in :class:`OperatorSpoke`.
+A comment's words are in the side table. A terminal line is in the log itself, in :class:`TerminalCommandSubmitted`.
 """
 
 from collections.abc import Sequence
 
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.record.message import MistakeNoted
 from bot.record.text import Span, TextLookup
 from bot.text.escape import MAX_QUOTE_CHARS
@@ -15,7 +15,7 @@ TERMINAL_LINE_ID = TextId("typed")
 """The text id that stands for the terminal line that is being answered. No real digest has this form."""
 
 
-def build_mistake_message(mistake: Mistake, text: TextId) -> MistakeNoted:
+def build_mistake_message(mistake: CommandMistake, text: TextId) -> MistakeNoted:
     """Return the message that reports ``mistake``, quoting the words of ``text`` that are wrong."""
     words = Span(text, mistake.start, min(mistake.end, mistake.start + MAX_QUOTE_CHARS))
     return MistakeNoted(mistake.kind, words, mistake.command, mistake.suggestion)

@@ -9,7 +9,7 @@ from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import ReplyWithheld
-from bot.record.message import LimitReached, Message
+from bot.record.message import HourlyReplyLimitReached, Message
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.fold.outbox import REPLY_BUDGET_WINDOW, list_recent_reply_times
 from bot.state.model import State
@@ -30,7 +30,7 @@ def build_limit_notice(item: IssueId, situation: Situation) -> tuple[Reply, ...]
     noticed_at = situation.known.limited.get(item, Instant(0))
     if is_recent(noticed_at, situation.now, REPLY_BUDGET_WINDOW):
         return ()
-    return (Reply(item, (LimitReached(),)),)
+    return (Reply(item, (HourlyReplyLimitReached(),)),)
 
 
 def compute_earliest_reply_time(reply: Reply, state: State, now: Instant) -> Instant:

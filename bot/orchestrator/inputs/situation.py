@@ -6,7 +6,7 @@ The leader builds it after gathering, and a replay builds it from the log.
 from collections.abc import Mapping
 
 from bot.commands.added_lines import find_added_commands
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.parser import ParsedLine
 from bot.frozen import dataclass, field, replace
 from bot.orchestrator.inputs import edit_conflict
@@ -22,15 +22,15 @@ from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeKind
-from bot.record.observed import AppSeen, Observed
+from bot.record.observed import AppIdentitySeen, DecisionObservations
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
-from bot.text.entries import Outline
+from bot.text.entries import PlanOutline
 from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.links import LinkStatement, UnresolvedDependency
-from bot.text.mentions import Mention
-from bot.text.relations import Grammar
+from bot.text.mentions import ItemMention
+from bot.text.relations import GrammarSettings
 from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
 
 
@@ -47,7 +47,7 @@ class ParsedText:
     """The commands of the text, each with its position."""
     whole: bool = True
     """Whether the text was read to its end. This is false for a text that is too long."""
-    outline: Outline | None = None
+    outline: PlanOutline | None = None
     """The work that a description lists."""
     unread: bool = False
     """Whether the text states a dependency on something that is not a mention of an item."""
@@ -60,7 +60,7 @@ class ParsedText:
         return self.outline is not None and bool(self.outline.order)
 
     @property
-    def dependency_mentions(self) -> list[Mention]:
+    def dependency_mentions(self) -> list[ItemMention]:
         """The mentions of the dependencies that the text states, for its own item and for the entries of its plan."""
         entries = self.outline.entries if self.outline and self.claims else ()
         own_dependencies = (claim.mention for claim in self.claims if claim.is_dependency)
@@ -80,7 +80,7 @@ class TextRequest:
     """The texts to fetch from the side table."""
     parse: tuple[tuple[TextId, TextId | None], ...]
     """The texts to parse, each paired with a known text. If both have the same content, parsing is skipped."""
-    grammar: Grammar
+    grammar: GrammarSettings
     spoken: "tuple[IncomingText, ...]" = ()
     """The incoming texts, with their authors."""
     plans: tuple[TextId, ...] = ()
@@ -134,7 +134,7 @@ class Situation:
     """Everything that the rules may read to decide one cause."""
 
     cause: str
-    observed: Observed
+    observed: DecisionObservations
     """What was gathered from GitHub for this decision, and when."""
     known: State
     """The slice of the state that the decision may read, which its ``based_on`` names."""
@@ -173,7 +173,7 @@ class Situation:
         return replace(self, known=branch)
 
 
-def build_text_request(inbound: Inbound, state: State, app: AppSeen) -> TextRequest:
+def build_text_request(inbound: Inbound, state: State, app: AppIdentitySeen) -> TextRequest:
     """Return the request for the texts that are needed to find out what is new in ``inbound``."""
     arriving = list_incoming_texts(inbound, state, app.user)
     text_ids = {
@@ -246,7 +246,11 @@ def _is_pull_description(text: IncomingText, inbound: Inbound, state: State) -> 
 
 
 def build_situation_if_current(
-    cause: str, inbound: Inbound, observed: Observed, state: State, parsed_texts: ParsedTexts
+    cause: str,
+    inbound: Inbound,
+    observed: DecisionObservations,
+    state: State,
+    parsed_texts: ParsedTexts,
 ) -> Situation | None:
     """Build the situation for ``inbound``, or return None if the state changed so that ``parsed_texts`` no longer fit.
 
@@ -259,7 +263,11 @@ def build_situation_if_current(
 
 
 def build_situation(
-    cause: str, inbound: Inbound, observed: Observed, state: State, parsed_texts: ParsedTexts
+    cause: str,
+    inbound: Inbound,
+    observed: DecisionObservations,
+    state: State,
+    parsed_texts: ParsedTexts,
 ) -> Situation:
     """Build the situation for ``inbound``, from a state that has not changed since ``parsed_texts`` were read.
 
@@ -302,7 +310,7 @@ def _map_if_equal(
 
 
 def find_text_update(
-    incoming: IncomingText, parsed_texts: ParsedTexts, observed: Observed | None = None
+    incoming: IncomingText, parsed_texts: ParsedTexts, observed: DecisionObservations | None = None
 ) -> TextUpdate | None:
     """Return the links and commands that are new in ``incoming``, or None if nothing relevant is new.
 
@@ -342,7 +350,7 @@ def _find_added_commands(
     if not incoming.commands or not reading.placed:
         return ()
     if incoming.listed:  # Nobody knows who wrote which line, or when.
-        mistake = Mistake(MistakeKind.EDITED_UNREAD, 0, 0)
+        mistake = CommandMistake(MistakeKind.EDITED_UNREAD, 0, 0)
         return tuple(replace(placed, command=mistake) for placed in reading.placed)
     if not incoming.edited:
         return reading.placed
@@ -363,9 +371,9 @@ def _find_added_commands(
     )
 
 
-def _build_not_added_mistake(placed: ParsedLine) -> Mistake:
+def _build_not_added_mistake(placed: ParsedLine) -> CommandMistake:
     """Return the mistake for an old line that became a command only because an edit changed the text around it."""
-    return Mistake(
+    return CommandMistake(
         MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + MAX_QUOTE_CHARS)
     )
 
@@ -403,7 +411,7 @@ def _has_same_words(incoming: IncomingText, contents: Mapping[TextId, str]) -> b
     return new == old
 
 
-def _is_overtaken(incoming: IncomingText, observed: Observed) -> bool:
+def _is_overtaken(incoming: IncomingText, observed: DecisionObservations) -> bool:
     """Return whether ``incoming`` is out of date although its time does not show that.
 
     This is so if two changes had the same second, and GitHub still showed the text that was known before.

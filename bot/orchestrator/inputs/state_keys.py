@@ -11,10 +11,10 @@ from bot.record.inbound import (
     Inbound,
     InstallationChanged,
     ItemDeleted,
+    ItemRefreshSweepDue,
     ItemTransferred,
     ItemWritten,
     RelationChanged,
-    SweepDue,
 )
 from bot.state import keys
 from bot.state.imports import is_scan_installation
@@ -53,7 +53,7 @@ def _list_extra_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield keys.make_item_key(inbound.link.target)
     if isinstance(inbound, ItemDeleted):
         yield from map(keys.make_item_key, _list_natively_related(inbound.item, state))
-    if isinstance(inbound, SweepDue):
+    if isinstance(inbound, ItemRefreshSweepDue):
         yield from map(keys.make_item_key, inbound.items)
     if isinstance(inbound, ItemTransferred):
         yield from map(keys.make_item_key, _list_items_showing_title(inbound.item, state))

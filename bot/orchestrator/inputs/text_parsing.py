@@ -14,13 +14,13 @@ from bot.orchestrator.inputs.situation import (
     ParsedTexts,
     TextRequest,
 )
-from bot.text.entries import Outline
+from bot.text.entries import PlanOutline
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown as read_text
 from bot.text.outline import may_list_work, read_outline
-from bot.text.relations import Grammar
+from bot.text.relations import GrammarSettings
 from bot.text.sentences.lookalikes import may_contain_reference
-from bot.text.unknown_blockers import find_unknown_blockers
+from bot.text.unknown_blockers import select_blocking_unresolved_dependencies
 from bot.vocabulary import TextId
 
 _DETAILS_BLOCK = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
@@ -71,7 +71,9 @@ def _restrict_bot_reading(reading: ParsedText, *, pull: bool) -> ParsedText:
     issues.
     """
     claims = (
-        claim for claim in reading.claims if pull and (claim.is_dependency or claim.is_closing)
+        claim
+        for claim in reading.claims
+        if pull and (claim.is_dependency or claim.closes_mentioned_item)
     )
     return ParsedText(tuple(claims), outline=reading.outline)
 
@@ -85,7 +87,7 @@ def list_texts_to_parse(request: TextRequest, contents: Mapping[TextId, str]) ->
     ]
 
 
-def _is_plain(content: str, grammar: Grammar) -> bool:
+def _is_plain(content: str, grammar: GrammarSettings) -> bool:
     """Return whether ``content`` has no link or command, as far as that is known without parsing it."""
     is_short = len(content) <= MAX_PLAIN_TEXT_CHARS
     return (
@@ -96,7 +98,7 @@ def _is_plain(content: str, grammar: Grammar) -> bool:
 
 
 def parse_content(
-    content: str, grammar: Grammar, *, plan: bool, description: bool = True
+    content: str, grammar: GrammarSettings, *, plan: bool, description: bool = True
 ) -> ParsedText:
     """Parse the links, commands and outline of ``content``.
 
@@ -108,10 +110,12 @@ def parse_content(
     document = read_text(content)
     whole = document.read_to == len(content)
     outline = read_outline(document, grammar) if may_have_work else None
-    outline = None if outline == Outline() else outline
+    outline = None if outline == PlanOutline() else outline
     statements = read_links(document, grammar, outline, description=description)
     has_unread_dependency = any(not dependency.inverse for dependency in statements.unread)
-    unknown_blockers = tuple(find_unknown_blockers(statements.unread, content, outline))
+    unknown_blockers = tuple(
+        select_blocking_unresolved_dependencies(statements.unread, content, outline)
+    )
     return ParsedText(
         claims=statements.claims,
         placed=parse_commands(document, grammar),

@@ -13,7 +13,7 @@ from bot.github.port import Call
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs.incoming_text import find_text_in_inbound, get_repository_written_in
 from bot.record import codec
-from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue
+from bot.record.inbound import Actor, ItemRefreshSweepDue, RelationChanged, Source, TextRereadDue
 from bot.record.link import Link, Origin
 from bot.record.payload import Received
 from bot.state.model import State
@@ -33,7 +33,7 @@ REVEALED_DELIVERY = DeliveryId("revealed")
 
 def find_texts_naming_repo(
     repo: RepoId, since: Index, state: State, history: HistoryReader
-) -> Iterator[TextDue | None]:
+) -> Iterator[TextRereadDue | None]:
     """Yield an inbound for each text up to the log entry ``since`` that may name an item of ``repo``.
 
     None is yielded between batches, where the caller should let other tasks run.
@@ -53,7 +53,7 @@ def find_texts_naming_repo(
         yield None
 
 
-def build_reread_at_origin(origin: Origin, state: State) -> TextDue | None:
+def build_reread_at_origin(origin: Origin, state: State) -> TextRereadDue | None:
     """Return the inbound that reads the text at ``origin`` again, or None if ecos cannot ask for rights there."""
     item = state.items.get(origin.item)
     statement = state.statements.get(origin)
@@ -70,7 +70,7 @@ def build_reread_at_origin(origin: Origin, state: State) -> TextDue | None:
     if text is None or repository.installation is None or state.is_inaccessible(repository):
         return None
     source = Source(REREAD_DELIVERY, repository.installation, repository.snapshot, item.author)
-    return TextDue(
+    return TextRereadDue(
         source=source,
         origin=origin,
         text=text,
@@ -80,7 +80,7 @@ def build_reread_at_origin(origin: Origin, state: State) -> TextDue | None:
     )
 
 
-def build_link_sweeps(repo: RepoId, state: State) -> Iterator[SweepDue]:
+def build_link_sweeps(repo: RepoId, state: State) -> Iterator[ItemRefreshSweepDue]:
     """Yield sweeps, in batches, for the ends of the links of ``repo`` that people had changed by command.
 
     Items whose readers may not know of ``repo`` are left out.
@@ -92,7 +92,7 @@ def build_link_sweeps(repo: RepoId, state: State) -> Iterator[SweepDue]:
             for link in retained_links[start : start + SWEEP_CHUNK_SIZE]
             for end in (link.source, link.target)
         }
-        yield SweepDue(
+        yield ItemRefreshSweepDue(
             tuple(sorted(end for end in ends if may_readers_know(state, repo, end.repo)))
         )
 
@@ -155,7 +155,7 @@ def _list_short_names(repo: RepoId, state: State) -> set[str]:
 
 def build_reread_from_entry(
     text: TextId, index: Index, state: State, history: HistoryReader
-) -> TextDue | None:
+) -> TextRereadDue | None:
     """Return the inbound that reads ``text`` of the log entry ``index`` again.
 
     Return None unless the text may state a link and its writer's rights can be fetched.
@@ -176,7 +176,7 @@ def build_reread_from_entry(
     if repository is None or repository.installation is None or state.is_inaccessible(repository):
         return None
     source = Source(REREAD_DELIVERY, repository.installation, repository.snapshot, NOBODY)
-    return TextDue(
+    return TextRereadDue(
         source=source,
         origin=incoming.origin,
         text=text,

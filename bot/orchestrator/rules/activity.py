@@ -5,7 +5,7 @@ This rule runs before the item is updated.
 
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import IdleObserved
+from bot.record.fact import BotOnlyActivityObserved
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemChange, ItemWritten
 from bot.state.feature_tables.activity import IDLE_PERIODS, get_last_activity_time
 from bot.state.feature_tables.agents import find_agent_by_bot_login
@@ -28,7 +28,13 @@ def track_idle_updates(inbound: Inbound, situation: Situation) -> Decision:
     if _is_idle_bot_update(inbound, state):
         is_newer = updated_at > known_item.updated_at
         return (
-            Decision((IdleObserved(item, get_last_activity_time(known_item, state), updated_at),))
+            Decision(
+                (
+                    BotOnlyActivityObserved(
+                        item, get_last_activity_time(known_item, state), updated_at
+                    ),
+                )
+            )
             if is_newer
             else EMPTY_DECISION
         )
@@ -36,7 +42,7 @@ def track_idle_updates(inbound: Inbound, situation: Situation) -> Decision:
     if (
         idle is not None and idle.since < updated_at <= idle.until
     ):  # the bot's webhook arrived first
-        return Decision((IdleObserved(item, updated_at, idle.until),))
+        return Decision((BotOnlyActivityObserved(item, updated_at, idle.until),))
     return EMPTY_DECISION
 
 

@@ -3,7 +3,7 @@
 from bot.frozen import replace
 from bot.orchestrator.inputs.incoming_text import is_description_edit_by_bot
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import DELETED_TEXT_TIME, EvidenceStated
+from bot.record.fact import DELETED_TEXT_TIME, LinkEvidenceStated
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import StatedBlocker
 from bot.state.feature_tables.agents import is_unregistered_bot
@@ -12,8 +12,8 @@ from bot.vocabulary import ItemKind, Relation
 
 
 def keep_dependencies_on_bot_edit(
-    stated: EvidenceStated, inbound: Inbound, situation: Situation
-) -> EvidenceStated:
+    stated: LinkEvidenceStated, inbound: Inbound, situation: Situation
+) -> LinkEvidenceStated:
     """Return ``stated``, plus what the text said before if a bot without rights edited a pull request's text."""
     state = situation.known
     old_statement = state.statements.get(stated.origin)
@@ -32,8 +32,8 @@ def keep_dependencies_on_bot_edit(
 
 
 def keep_deleted_dependencies(
-    tombstone: EvidenceStated, deleted: CommentDeleted, state: State
-) -> EvidenceStated:
+    tombstone: LinkEvidenceStated, deleted: CommentDeleted, state: State
+) -> LinkEvidenceStated:
     """Return ``tombstone``, with the dependencies of the deleted comment if a bot deleted it.
 
     The comment's words are erased all the same. Dependencies that an earlier notice of the deletion kept
@@ -63,9 +63,9 @@ def _is_pull_comment_edit_by_bot(written: CommentWritten, state: State) -> bool:
     return is_pull and written.edited and is_unregistered_bot(editor, item.id.repo, state)
 
 
-def _repeat_statement(old_statement: Statement, stated: EvidenceStated) -> EvidenceStated:
+def _repeat_statement(old_statement: Statement, stated: LinkEvidenceStated) -> LinkEvidenceStated:
     """Return ``old_statement`` as a fact with the time of the edit, so that the edit is known to have been read."""
-    return EvidenceStated(
+    return LinkEvidenceStated(
         origin=stated.origin,
         text=old_statement.text,
         provenance=old_statement.provenance,
@@ -78,7 +78,7 @@ def _repeat_statement(old_statement: Statement, stated: EvidenceStated) -> Evide
     )
 
 
-def _add_to_statement(old_statement: Statement, stated: EvidenceStated) -> EvidenceStated:
+def _add_to_statement(old_statement: Statement, stated: LinkEvidenceStated) -> LinkEvidenceStated:
     """Return ``old_statement`` as a fact, with the dependencies added that are new in ``stated``.
 
     Polling shows only the last editor, so a person may have added them.

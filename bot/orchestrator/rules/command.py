@@ -25,17 +25,17 @@ from bot.orchestrator.inputs.text_limits import list_truncation_notices
 from bot.orchestrator.rules import late_command
 from bot.orchestrator.rules.command_table import execute_command, is_order_dependent
 from bot.record.action import Action, Reaction, Reply
-from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
+from bot.record.fact import CommandsHandled, Fact, ReplyWithheld, TerminalCommandAnswered
 from bot.record.inbound import (
-    CommandSubmitted,
     CommentDeleted,
+    DashboardCommandSubmitted,
     Inbound,
-    OperatorSpoke,
     RepositorySnapshot,
+    TerminalCommandSubmitted,
 )
 from bot.record.link import Origin, Provenance
-from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
-from bot.record.observed import Hindrance, ReadLate
+from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
+from bot.record.observed import CommandsReadLate, LateCommandSkipReason
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import Permission, TextId
@@ -45,9 +45,9 @@ _EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
 
 def handle_commands(inbound: Inbound, situation: Situation) -> Decision:
     """Carry out and answer the commands of each new text, or the command from the terminal or the dashboard."""
-    if isinstance(inbound, OperatorSpoke):
+    if isinstance(inbound, TerminalCommandSubmitted):
         return _handle_terminal_command(inbound, situation)
-    if isinstance(inbound, CommandSubmitted):
+    if isinstance(inbound, DashboardCommandSubmitted):
         return _handle_dashboard_command(inbound, situation)
     if isinstance(inbound, CommentDeleted):
         return _record_corrections(Origin(inbound.item.id, inbound.comment), (), situation)
@@ -95,7 +95,7 @@ def _handle_text_commands(
     if not (update.stands or is_first_version):
         # A mistake in a text that was edited since needs no answer.
         commands = tuple(
-            placed for placed in commands if not isinstance(placed.command, syntax.Mistake)
+            placed for placed in commands if not isinstance(placed.command, syntax.CommandMistake)
         )
     if text is None or not commands:
         return EMPTY_DECISION
@@ -175,7 +175,7 @@ def _make_speaker(
     provenance = Provenance(
         writer.id, writer.login, situation.get_permission(writer.id, repository.id)
     )
-    late_texts = situation.observed.details.get_all(ReadLate)
+    late_texts = situation.observed.details.get_all(CommandsReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
     given_at = update.incoming.written_at if late else update.incoming.at
     return Speaker(provenance, given_at, text, origin, repository, late=late)
@@ -200,32 +200,32 @@ def _has_failed(answered: CommandAnswer) -> bool:
 
 def _has_effect(placed: ParsedLine) -> bool:
     """Return whether the command changes something, so that a reaction is enough of an answer."""
-    if isinstance(placed.command, syntax.Mistake):
+    if isinstance(placed.command, syntax.CommandMistake):
         return False
     row = get_command_spec(placed.command)
     return row.acting and not row.only_asks(placed.command)
 
 
-def _handle_terminal_command(inbound: OperatorSpoke, situation: Situation) -> Decision:
+def _handle_terminal_command(inbound: TerminalCommandSubmitted, situation: Situation) -> Decision:
     grammar = name_lookup.get_thread_grammar(situation.known, situation.observed.app, None)
     parsed_command = parse_terminal_command(inbound.words, grammar)
-    if isinstance(parsed_command, syntax.Mistake):
+    if isinstance(parsed_command, syntax.CommandMistake):
         return Decision(
-            (OperatorAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),)
+            (TerminalCommandAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),)
         )
     speaker = Speaker(
         Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TERMINAL_LINE_ID
     )
     answered = _run_and_record_command(parsed_command, speaker, situation)
-    return Decision((*answered.facts, OperatorAnswered(_collect_messages((answered,)))))
+    return Decision((*answered.facts, TerminalCommandAnswered(_collect_messages((answered,)))))
 
 
-def _handle_dashboard_command(inbound: CommandSubmitted, situation: Situation) -> Decision:
+def _handle_dashboard_command(inbound: DashboardCommandSubmitted, situation: Situation) -> Decision:
     """Carry out a command from the dashboard. The dashboard shows the answer, so the thread gets no reply."""
     item = inbound.item
     state = situation.known
     if item not in state.items:
-        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     provenance = build_submitter_provenance(inbound.by, item.repo, situation)
     where = state.repositories[item.repo].snapshot
     speaker = Speaker(
@@ -240,7 +240,7 @@ def _handle_dashboard_command(inbound: CommandSubmitted, situation: Situation) -
         inbound.words, name_lookup.get_thread_grammar(state, situation.observed.app, None)
     )
     answered = _check_and_run_command(parsed_command, speaker, situation)
-    return Decision((*answered.facts, OperatorAnswered(_collect_messages((answered,)))))
+    return Decision((*answered.facts, TerminalCommandAnswered(_collect_messages((answered,)))))
 
 
 def _answer_commands(
@@ -259,10 +259,10 @@ def _answer_commands(
 
 
 def _check_and_run_command(
-    parsed_command: syntax.Command | syntax.Mistake, speaker: Speaker, situation: Situation
+    parsed_command: syntax.Command | syntax.CommandMistake, speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
     """Carry out a command, unless it is a mistake, is not permitted, is left to another ecos, or comes too late."""
-    if isinstance(parsed_command, syntax.Mistake):
+    if isinstance(parsed_command, syntax.CommandMistake):
         is_unread = parsed_command.kind is MistakeKind.EDITED_UNREAD
         return CommandAnswer(
             _EDITED_UNREAD if is_unread else build_mistake_message(parsed_command, speaker.text)
@@ -275,7 +275,7 @@ def _check_and_run_command(
         )
     is_left_to_rival = speaker.origin is not None and is_standing_back(situation.known)
     if is_left_to_rival and row.group is CommandGroup.DRAFTS:  # A draft would be made twice.
-        return CommandAnswer(NotRun(Hindrance.STOOD_BACK, row.name))
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, row.name))
     if (refusal := late_command.find_refusal(parsed_command, speaker, situation)) is not None:
         return CommandAnswer(refusal)
     return _run_and_record_command(parsed_command, speaker, situation)
@@ -296,7 +296,7 @@ def _collect_messages(answers: Sequence[CommandAnswer]) -> tuple[Message, ...]:
     """Return the messages of ``answers``. A reason why commands did not run is included only once."""
     messages: list[Message] = []
     for message in filter(None, (answered.message for answered in answers)):
-        is_about_text = isinstance(message, NotRun) or message == _EDITED_UNREAD
+        is_about_text = isinstance(message, LateCommandSkipped) or message == _EDITED_UNREAD
         if not (is_about_text and message in messages):
             messages.append(message)
     return tuple(messages)

@@ -21,21 +21,21 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import (
-    DoctorShown,
     GraphShown,
     HelpShown,
+    LinkOriginsShown,
     MistakeKind,
     MistakeNoted,
+    SetupReportShown,
     StatusShown,
-    WhyShown,
 )
-from bot.record.observed import Lacks
+from bot.record.observed import MissingAppPermissions
 from bot.registry import Registry, cache_until_registries_change
 from bot.state.feature_tables.last_commands import NO_ITEM
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.vocabulary import IssueId, RepoId
 
 
@@ -123,7 +123,7 @@ def list_other_affected_repos(
             )
 
 
-def list_added_dependencies(command: syntax.Command) -> Iterable[Mention]:
+def list_added_dependencies(command: syntax.Command) -> Iterable[ItemMention]:
     """Return the mentions of the dependencies that ``command`` adds."""
     return _get_handler(command).awaits(command)
 
@@ -132,7 +132,7 @@ def get_command_subject(command: syntax.Command) -> CommandSubject:
     return _get_handler(command).subject(command)
 
 
-def is_order_dependent(command: syntax.Command | syntax.Mistake) -> bool:
+def is_order_dependent(command: syntax.Command | syntax.CommandMistake) -> bool:
     """Return whether ``command`` sees the effects of the earlier order-dependent commands in the same text."""
     return isinstance(command, syntax.Command) and _get_handler(command).in_order
 
@@ -163,14 +163,16 @@ def _handle_graph(command: syntax.Graph, speaker: Speaker, situation: Situation)
 def _handle_doctor(command: syntax.Doctor, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="doctor"))
-    return CommandAnswer(DoctorShown(speaker.origin.item, situation.observed.details.get(Lacks)))
+    return CommandAnswer(
+        SetupReportShown(speaker.origin.item, situation.observed.details.get(MissingAppPermissions))
+    )
 
 
 def _handle_why(command: syntax.Why, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if isinstance(command.subject, str):
         return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_KNOWN, command="why"))
     item = resolve_command_item(command.subject, ArgumentSlot.TARGET, command, speaker, situation)
-    return CommandAnswer(item if isinstance(item, MistakeNoted) else WhyShown(item))
+    return CommandAnswer(item if isinstance(item, MistakeNoted) else LinkOriginsShown(item))
 
 
 COMMAND_HANDLERS = Registry[CommandHandler[Any]](

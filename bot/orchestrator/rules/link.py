@@ -26,30 +26,30 @@ from bot.orchestrator.rules.bot_edits import (
     keep_dependencies_on_bot_edit,
 )
 from bot.orchestrator.say.audience import get_other_end
-from bot.record.fact import DELETED_TEXT_TIME, EvidenceStated, Fact
+from bot.record.fact import DELETED_TEXT_TIME, Fact, LinkEvidenceStated
 from bot.record.inbound import (
     CommentDeleted,
     CommentWritten,
     Inbound,
+    ItemRefreshSweepDue,
     RepositorySnapshot,
-    SweepDue,
-    TextDue,
+    TextRereadDue,
 )
 from bot.record.link import (
     Evidence,
-    Guess,
+    GuessedRelation,
     Link,
-    LinkDeclared,
-    LinkRestored,
-    LinkVouched,
+    LinkAddedByCommand,
+    LinkMentionConfirmed,
     Origin,
     Provenance,
+    RetainedLinkDataRestored,
 )
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.events import get_item_state
 from bot.state.model import State
-from bot.text.links import LinkStatement, apply_closing_keywords
+from bot.text.links import LinkStatement, apply_github_closing_keywords
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.work.pulls import has_pull_as_parent
 
@@ -59,7 +59,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
 
     On a sweep, restore the effects of commands on links whose repository is accessible again.
     """
-    if isinstance(inbound, SweepDue):
+    if isinstance(inbound, ItemRefreshSweepDue):
         return Decision(tuple(_restore_retained_links(situation.known)))
     if not situation.heard and not isinstance(inbound, CommentDeleted):
         return EMPTY_DECISION
@@ -88,7 +88,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
         evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
         missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
         waits = reading.unread or bool(reading.dependency_mentions) or reading.has_order
-        if isinstance(inbound, TextDue) and inbound.for_entries:
+        if isinstance(inbound, TextRereadDue) and inbound.for_entries:
             evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
         is_partly_read = bool(list_truncation_notices(update, where, situation))
         has_statement = origin in situation.known.statements or update.incoming.displaced
@@ -107,7 +107,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
                 )
                 right = max(right, right_before_transfer, key=attrgetter("value"))
             old_statement = situation.known.statements.get(origin)
-            if isinstance(inbound, TextDue) and old_statement is not None:
+            if isinstance(inbound, TextRereadDue) and old_statement is not None:
                 # its links count with the author's earlier right, if that was higher
                 right = max(right, old_statement.provenance.right, key=attrgetter("value"))
                 old_evidence = _drop_misattributed_links(
@@ -118,7 +118,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
             provenance = Provenance(update.incoming.by.id, update.incoming.by.login, right)
             blockers = list_stated_blockers(update, evidence, where, situation.known)
             incoming = update.incoming
-            stated = EvidenceStated(
+            stated = LinkEvidenceStated(
                 origin=origin,
                 text=incoming.text,
                 provenance=provenance,
@@ -173,7 +173,7 @@ def _drop_misattributed_links(
 
 
 def _drop_bare_numbers(
-    due: TextDue, old_evidence: tuple[Evidence, ...], new_evidence: tuple[Evidence, ...]
+    due: TextRereadDue, old_evidence: tuple[Evidence, ...], new_evidence: tuple[Evidence, ...]
 ) -> tuple[Evidence, ...]:
     """Drop the links that took ``vault #7`` for this repository's ``#7`` while ``vault`` was hidden."""
     if due.source.delivery != REVEALED_DELIVERY:
@@ -200,10 +200,12 @@ def _restore_retained_links(state: State) -> Iterator[Fact]:
         record = state.links.get(link)
         declaration = retained.declaration
         if declaration is not None and not (record is not None and record.declined):
-            yield LinkDeclared(link, declaration.origin, declaration.provenance, declaration.at)
+            yield LinkAddedByCommand(
+                link, declaration.origin, declaration.provenance, declaration.at
+            )
         if retained.vouched is not None:
-            yield LinkVouched(link, retained.vouched.provenance, retained.vouched.texts)
-        yield LinkRestored(link)
+            yield LinkMentionConfirmed(link, retained.vouched.provenance, retained.vouched.texts)
+        yield RetainedLinkDataRestored(link)
 
 
 def _merge_reread_evidence(
@@ -243,7 +245,7 @@ def _record_comment_deletion(inbound: CommentDeleted, situation: Situation) -> l
     origin = Origin(inbound.item.id, inbound.comment)
     sender = inbound.source.sender
     remover = Provenance(sender.id, sender.login, Permission.NONE)
-    tombstone = EvidenceStated(origin, None, remover, DELETED_TEXT_TIME, ())
+    tombstone = LinkEvidenceStated(origin, None, remover, DELETED_TEXT_TIME, ())
     return [keep_deleted_dependencies(tombstone, inbound, situation.known)]
 
 
@@ -259,7 +261,11 @@ def _list_link_statements(
     item = item or state.items.get(update.incoming.origin.item)
     if item is None or item.kind is not ItemKind.PULL_REQUEST:
         return claims
-    return apply_closing_keywords(claims) if update.incoming.origin == Origin(item.id) else claims
+    return (
+        apply_github_closing_keywords(claims)
+        if update.incoming.origin == Origin(item.id)
+        else claims
+    )
 
 
 def _resolve_link_statements(
@@ -333,9 +339,9 @@ def _build_evidence(
         new = Evidence(
             Link(source, claim.relation, target),
             Span(incoming.text, claim.start, claim.end),
-            Guess(claim.guess.relation, claim.guess.inverse) if claim.guess else None,
+            GuessedRelation(claim.guess.relation, claim.guess.inverse) if claim.guess else None,
             claim.either,
-            claim.is_closing_on_github if claim.relation is Relation.CLOSES else None,
+            claim.is_recognized_as_closing_by_github if claim.relation is Relation.CLOSES else None,
         )
         old = evidence_by_link.setdefault((new.link, new.either), new)
         if (new.guess and not old.guess) or (new.keyword and not old.keyword):

@@ -23,7 +23,7 @@ from bot.orchestrator.rules.transfer import confirm_arrived_description
 from bot.record.action import Action
 from bot.record.fact import ItemObserved
 from bot.record.import_pages import PageListed
-from bot.record.inbound import CommentWritten, Inbound, TextDue
+from bot.record.inbound import CommentWritten, Inbound, TextRereadDue
 from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import ItemState
@@ -55,7 +55,7 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     run_rules = _apply_rules_to_page if type(inbound) is PageListed else _apply_rules
     decision, situation_after = run_rules(inbound, situation)
-    if situation.observed.app.is_scanning:
+    if situation.observed.app.is_accountless_scan:
         return Decision(decision.facts)
     if _is_plain_comment(inbound, decision, situation.known):
         return decision
@@ -91,7 +91,7 @@ def _apply_rules_to_page(page: Inbound, situation: Situation) -> tuple[Decision,
     for part in split_page(page):
         if not is_overtaken(part, page, situation.known):
             part_updates = (
-                updates_by_origin.get(part.origin, ()) if isinstance(part, TextDue) else ()
+                updates_by_origin.get(part.origin, ()) if isinstance(part, TextRereadDue) else ()
             )
             part_decision, current = _apply_rules(part, replace(current, heard=part_updates))
             decision += part_decision

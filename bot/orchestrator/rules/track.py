@@ -15,13 +15,13 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.fact import (
     Fact,
-    HeadObserved,
-    Imported,
     InstallationObserved,
     InstallationRemoved,
     ItemObserved,
     ItemRemoved,
-    ReachChanged,
+    PullHeadObserved,
+    RepositoryAccessChanged,
+    RepositoryImportCompleted,
     RepositoryObserved,
     RepositoryRemoved,
 )
@@ -41,7 +41,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.observed import HeadSeen, VisibilitySeen
+from bot.record.observed import PullHeadSeen, VisibilitySeen
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
@@ -63,7 +63,7 @@ def _list_tracking_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
         case _ if is_stale_import(inbound, situation.known):
             return
         case ImportEnded(repo, since):
-            yield Imported(repo, since)
+            yield RepositoryImportCompleted(repo, since)
         case CommentWritten():
             pass  # imported: its item is known already
         case InstallationChanged():
@@ -238,7 +238,7 @@ def _record_head_commit(written: ItemWritten, situation: Situation) -> Iterator[
     """Record the head commit of an open pull request, unless a newer webhook reported another head or the closing."""
     item = _prefer_fetched_snapshot(written.item, situation)
     state = situation.known
-    fetched_head = situation.observed.details.get(HeadSeen)
+    fetched_head = situation.observed.details.get(PullHeadSeen)
     commit = fetched_head.commit if fetched_head else written.head
     updated_at = written.item.updated_at
     if commit is None or item.state is not ItemState.OPEN or state.heads.get(item.id) == commit:
@@ -250,7 +250,7 @@ def _record_head_commit(written: ItemWritten, situation: Situation) -> Iterator[
         and known_item.updated_at > updated_at
     )
     if not was_closed_later and state.headed.get(item.id, 0) <= updated_at:
-        yield HeadObserved(item.id, commit, updated_at)
+        yield PullHeadObserved(item.id, commit, updated_at)
 
 
 def _prefer_fetched_snapshot(item: ItemSnapshot, situation: Situation) -> ItemSnapshot:
@@ -345,7 +345,7 @@ def _record_reach_changes(changed: InstallationChanged, state: State) -> Iterato
             and known_repository.installation == changed.installation
             and known_repository.is_out_of_reach is is_in_reach
         ):
-            yield ReachChanged(repo, is_in_reach)
+            yield RepositoryAccessChanged(repo, is_in_reach)
 
 
 def _record_account(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:

@@ -9,7 +9,7 @@ from collections.abc import Callable
 
 from bot.github.pacer import Pacer, creates_content
 from bot.github.port import Call
-from bot.orchestrator.runtime.scheduler import Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
 from bot.vocabulary import InstallationId, Instant
 
 CallQueueKey = tuple[bool, InstallationId | None, bool, bool]
@@ -25,7 +25,7 @@ class CallQueue:
         self._pacer = pacer
         self._scheduler = scheduler
         self._now = now
-        self._queues: dict[CallQueueKey, deque[Signal]] = {}
+        self._queues: dict[CallQueueKey, deque[WakeSignal]] = {}
         self.held_until: dict[tuple[InstallationId | None, bool], Instant] = {}
         """Maps (installation, whether the call writes) to the time until which the last held call had to wait."""
 
@@ -35,7 +35,7 @@ class CallQueue:
         if queue_key not in self._queues and self.try_reserve(call, background) is None:
             return
         queue = self._queues.setdefault(queue_key, deque())
-        turn = Signal(self._scheduler)
+        turn = WakeSignal(self._scheduler)
         queue.append(turn)
         if len(queue) > 1:
             await turn.wait()

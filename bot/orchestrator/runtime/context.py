@@ -15,7 +15,7 @@ from typing import Any
 from bot import frozen
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.github.notices import Notices
+from bot.github.notices import ApiWarningTracker
 from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer, NoToken, Outcome
 from bot.log.errors import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
@@ -23,16 +23,16 @@ from bot.log.port import Fence
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.orchestrator.inputs.text_parsing import fetch_texts, list_texts_to_parse, parse_texts
 from bot.orchestrator.runtime.call_queue import CallQueue
-from bot.orchestrator.runtime.delays import Delays
-from bot.orchestrator.runtime.freshness import Freshness
+from bot.orchestrator.runtime.delays import WorkDelays
+from bot.orchestrator.runtime.freshness import FreshnessTracker
 from bot.orchestrator.runtime.github_contact import GitHubContact
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.locks import StateKeyLocks
 from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import Result, Scheduler, WakeSignal
 from bot.orchestrator.runtime.text_cache import TextCache
-from bot.record.action import Refresh
+from bot.record.action import RefreshItemAspect
 from bot.record.draft import ModelUsage
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.inbound import (
@@ -42,7 +42,7 @@ from bot.record.inbound import (
     ItemTransferred,
     RepositoryChanged,
 )
-from bot.record.payload import Erased, Payload, Received
+from bot.record.payload import Payload, Received, TextsErased
 from bot.record.text import Place, Text
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.fold import evolve
@@ -87,20 +87,20 @@ MAX_REMEMBERED_ABSENCES = 100
 
 
 @dataclass(slots=True)
-class _Watch:
+class _StateWatch:
     """A subscription that sets ``signal`` whenever a selected part of the state is replaced."""
 
     look: Callable[[State], object]
     """Selects the watched object from the state."""
     seen: object
     """The object that ``look`` returned last."""
-    signal: Signal
+    signal: WakeSignal
 
 
-class Context:
+class WorkerContext:
     """The services that all workers of one replica use to read the state, append to the log and call GitHub."""
 
-    def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
+    def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: ReplicaLimits) -> None:
         self.state = State()
         self.history = ports.history
         self.words = TextCache(ports.history.get_text)
@@ -125,14 +125,14 @@ class Context:
         self.erasing_causes: set[str] = set()
         """The waiting causes whose decision may erase texts."""
         self.stopping = False
-        self.delays = Delays()
+        self.delays = WorkDelays()
         self.has_surveyed = False
         """Whether a survey has finished since the start."""
         self.is_upgrading = False
         """Whether ``EarlierEntries`` is upgrading a log that an earlier version of ecos wrote."""
         self.unknown_rights: set[RepoId] = set()
         """The repositories with texts of a scan that must be decided again before ecos writes."""
-        self.notices = Notices(ports.warn)
+        self.notices = ApiWarningTracker(ports.warn)
         self.on_token_refused: Callable[[InstallationId], None] = lambda _: None
         """Called with an installation for which GitHub gives no token."""
         self.request_survey: Callable[[], None] = lambda: None
@@ -150,18 +150,18 @@ class Context:
         self.scheduler = Scheduler(lambda: self.now, self.terminate)
         self._ports = ports
         self._machine_clock = ports.machine or ports.now
-        self.freshness = Freshness(self, self._machine_clock)
+        self.freshness = FreshnessTracker(self, self._machine_clock)
         self._pacer = pacer
         self._latest_time = Instant(0)
         self._parse_executor = ThreadPoolExecutor(1, thread_name_prefix="reader")
         self._render_executor = ThreadPoolExecutor(1, thread_name_prefix="renderer")
-        self.rendered_at: dict[Refresh, Instant] = {}
+        self.rendered_at: dict[RefreshItemAspect, Instant] = {}
         """When each slow text was last rendered for a write."""
         self.advanced = Notifier()
         """Notifies API requests after each batch of log entries. Workers use :meth:`watch_state` instead."""
-        self._signals_by_index: dict[Index, Signal] = {}
-        self._signals_by_proposal: dict[tuple[str, str, bytes], Signal] = {}
-        self._signals_by_cause: dict[str, list[Signal]] = {}
+        self._signals_by_index: dict[Index, WakeSignal] = {}
+        self._signals_by_proposal: dict[tuple[str, str, bytes], WakeSignal] = {}
+        self._signals_by_cause: dict[str, list[WakeSignal]] = {}
         self.reset_coroutines(persistent=True)
 
     def reset_coroutines(self, *, persistent: bool) -> None:
@@ -174,7 +174,7 @@ class Context:
         if persistent:
             self.reserved_model_budgets: dict[DraftId, ModelUsage] = {}
             """What each draft that is being written may use of the day's budget for models."""
-        self._watches: list[_Watch] = []
+        self._watches: list[_StateWatch] = []
         self.active_since = self.now
         self.locks = StateKeyLocks(self.scheduler)
         self.call_queue = CallQueue(self._pacer, self.scheduler, lambda: self.now)
@@ -288,7 +288,7 @@ class Context:
     async def wait_for_retry(self, retry_at: Instant) -> None:
         """Wait until the time ``retry_at``, or until an outage ends."""
         if retry_at > self.now:
-            await self.contact.wait_or_reconnect(Signal(self.scheduler), retry_at)
+            await self.contact.wait_or_reconnect(WakeSignal(self.scheduler), retry_at)
 
     def find_existing_text(self, place: Place, content: str) -> TextId | None:
         """Return the id of the title or body of the item at ``place`` whose content equals ``content``, or None.
@@ -305,11 +305,11 @@ class Context:
         return None
 
     def watch_state(
-        self, select: Callable[[State], object], signal: Signal | None = None
-    ) -> Signal:
+        self, select: Callable[[State], object], signal: WakeSignal | None = None
+    ) -> WakeSignal:
         """Return a signal that is set whenever ``select``, applied to the state, returns another object than before."""
-        signal = signal or Signal(self.scheduler)
-        self._watches.append(_Watch(select, select(self.state), signal))
+        signal = signal or WakeSignal(self.scheduler)
+        self._watches.append(_StateWatch(select, select(self.state), signal))
         return signal
 
     def apply_entry(self, committed: CommittedEntry) -> Payload | None:
@@ -329,7 +329,7 @@ class Context:
             self.inbounds[key] = payload.inbound
             if type(payload.inbound) in ERASING_INBOUNDS:
                 self.erasing_causes.add(key)
-        elif type(payload) is Erased:
+        elif type(payload) is TextsErased:
             self.words.evict_texts(payload.texts)
         if waiting is None:
             self.inbounds.pop(key, None)
@@ -378,7 +378,7 @@ class Context:
             else:
                 index = receipts[-1].index
             if index > self.state.applied:
-                signal = Signal(self.scheduler)
+                signal = WakeSignal(self.scheduler)
                 self._signals_by_index[index] = signal
                 await signal.wait()
             return
@@ -387,7 +387,7 @@ class Context:
         """Wait until ``cause`` is decided or parked."""
         waiting = self.state.waiting.get(cause)
         if waiting is not None and waiting.parked is None:
-            signal = Signal(self.scheduler)
+            signal = WakeSignal(self.scheduler)
             self._signals_by_cause.setdefault(cause, []).append(signal)
             await signal.wait()
 
@@ -498,12 +498,12 @@ class Context:
         for committed in self.history.find_entries_by_key(proposal.key):
             if (committed.entry.kind, committed.entry.key, committed.entry.payload) == identity:
                 return committed.entry.index
-        signal = Signal(self.scheduler)
+        signal = WakeSignal(self.scheduler)
         self._signals_by_proposal[identity] = signal
         await signal.wait()
         return self.state.applied
 
 
-def _pop_and_set_signal(signals: dict[Any, Signal], key: object) -> None:
+def _pop_and_set_signal(signals: dict[Any, WakeSignal], key: object) -> None:
     if (signal := signals.pop(key, None)) is not None:
         signal.set()

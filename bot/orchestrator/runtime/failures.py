@@ -6,9 +6,9 @@ from itertools import count
 from traceback import extract_tb
 
 from bot.log.errors import Stopped
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record import codec
-from bot.record.inbound import WorkFailed
+from bot.record.inbound import BackgroundWorkFailed
 from bot.record.payload import Received
 from bot.vocabulary import Instant, IssueId, RepoId
 
@@ -28,7 +28,7 @@ def describe_error_location(error: Exception) -> str:
 
 
 def park_failed_work(
-    context: Context,
+    context: WorkerContext,
     error: Exception,
     activity: str,
     item: IssueId | None = None,
@@ -36,9 +36,9 @@ def park_failed_work(
 ) -> None:
     """Park the work that raised ``error``, unless the same failure is parked already.
 
-    ``item`` and ``repo`` say what a retry checks or imports again; see ``WorkFailed``.
+    ``item`` and ``repo`` say what a retry checks or imports again; see ``BackgroundWorkFailed``.
     """
-    failed = WorkFailed(describe_failure(error, activity), item, repo)
+    failed = BackgroundWorkFailed(describe_failure(error, activity), item, repo)
     if failed not in context.inbounds.values():
         digest = sha256(codec.to_bytes(failed)).hexdigest()[:8]
         cause = f"failed:{context.state.applied}:{digest}"
@@ -49,7 +49,7 @@ def park_failed_work(
 
 
 async def run_with_restarts(
-    context: Context, name: str, run: Callable[[], Awaitable[None]]
+    context: WorkerContext, name: str, run: Callable[[], Awaitable[None]]
 ) -> None:
     """Run a worker. If it raises an exception, park the failure and run the worker again, with growing pauses."""
     for failures in count():

@@ -11,7 +11,7 @@ from typing import Protocol
 from bot.frozen import dataclass
 from bot.log.port import Fence
 from bot.orchestrator.runtime.github_contact import GitHubContact
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.orchestrator.say.wording import format_minute
 from bot.state.imports import get_import_progress
@@ -24,7 +24,7 @@ NOT_READ_REASON = "not read again yet"
 
 
 @dataclass(frozen=True, slots=True)
-class Staleness:
+class StalenessSummary:
     """A summary of why ecos's state of some repositories may be out of date."""
 
     message: str
@@ -57,14 +57,14 @@ class _ImportFailure:
 
 
 class FreshnessContext(Protocol):
-    """The parts of the replica's ``Context`` that ``Freshness`` needs."""
+    """The parts of the replica's ``WorkerContext`` that ``FreshnessTracker`` needs."""
 
     state: State
     active_since: Instant
     fence: Fence | None
     has_surveyed: bool
     contact: GitHubContact
-    limits: Limits
+    limits: ReplicaLimits
     scheduler: Scheduler
     on_caught_up: Callable[[], None]
 
@@ -76,7 +76,7 @@ class FreshnessContext(Protocol):
     def find_end_of_limit(self, installation: InstallationId | None) -> Instant: ...
 
 
-class Freshness:
+class FreshnessTracker:
     """Tells whether the state of a repository is up to date with GitHub, and if not, why.
 
     The poller reports here what it has read. With webhooks, the worker that fetches the missed webhooks does.
@@ -133,7 +133,7 @@ class Freshness:
 
     def find_staleness(
         self, repos: Iterable[RepoId], visible: Collection[RepoId] | None = None
-    ) -> Staleness | None:
+    ) -> StalenessSummary | None:
         """Summarize why any of ``repos`` may be out of date, or return None if all are fresh.
 
         The message names only repositories that are in ``visible``, if that is given.
@@ -143,17 +143,21 @@ class Freshness:
         if not reasons:
             is_leading = self._context.fence is not None and not self.is_exempt
             is_unknown = is_leading and not (state.repositories or self._context.has_surveyed)
-            return Staleness("ecos has not listed the repositories yet.") if is_unknown else None
+            return (
+                StalenessSummary("ecos has not listed the repositories yet.")
+                if is_unknown
+                else None
+            )
         is_lasting = all(map(self._is_failing_persistently, reasons))
         visible_stale = [repo for repo in reasons if visible is None or repo in visible]
         if not visible_stale:
-            return Staleness("ecos has not caught up with GitHub.", is_lasting)
+            return StalenessSummary("ecos has not caught up with GitHub.", is_lasting)
         first = min(
             visible_stale, key=lambda repo: (repo not in self._context.contact.poll_failures, repo)
         )
         name = state.repositories[first].snapshot.name
         others_note = f" and {len(visible_stale) - 1} more" if visible_stale[1:] else ""
-        return Staleness(
+        return StalenessSummary(
             f"ecos has not caught up with {name} ({reasons[first]}){others_note}.", is_lasting
         )
 

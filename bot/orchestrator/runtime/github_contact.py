@@ -8,7 +8,7 @@ from collections import deque
 from collections.abc import Callable, Mapping
 
 from bot.github.port import TOKEN_REFUSED_PHRASE
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.vocabulary import Instant, RepoId
 
 MAX_PENDING_WARNINGS = 100
@@ -38,7 +38,7 @@ class GitHubContact:
         self._warn = warn
         self._pending_warnings: deque[str] = deque(maxlen=MAX_PENDING_WARNINGS)
         self._reported_failures: set[str] = set()
-        self._waiting_signals: dict[Signal, None] = {}
+        self._waiting_signals: dict[WakeSignal, None] = {}
 
     @property
     def is_offline(self) -> bool:
@@ -110,7 +110,7 @@ class GitHubContact:
             for signal in self._waiting_signals:
                 signal.set()
 
-    async def wait_or_reconnect(self, signal: Signal, until: Instant | None) -> None:
+    async def wait_or_reconnect(self, signal: WakeSignal, until: Instant | None) -> None:
         """Wait until ``signal`` is set, the time ``until`` has come, or an outage ends, whichever is first."""
         self._waiting_signals[signal] = None
         try:

@@ -55,7 +55,7 @@ SLOW_POLLING = PollingSettings(
 
 
 @dataclass(frozen=True, slots=True)
-class Limits:
+class ReplicaLimits:
     """The timeouts, intervals, budgets and limits on concurrency of one replica."""
 
     first_retry: Duration = Duration(1_000)

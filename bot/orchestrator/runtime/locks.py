@@ -9,7 +9,7 @@ from collections import deque
 from collections.abc import Collection, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 
-from bot.orchestrator.runtime.scheduler import Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
 
 _NO_LOCK = nullcontext()
 
@@ -23,13 +23,13 @@ class StateKeyLocks:
     def __init__(self, scheduler: Scheduler) -> None:
         self._scheduler = scheduler
         self._holder_by_key: dict[str, object] = {}
-        self._waiters_by_key: dict[str, deque[Signal]] = {}
+        self._waiters_by_key: dict[str, deque[WakeSignal]] = {}
         self._released_keys: deque[str] = deque()
 
     async def wait_until_free(self, keys: frozenset[str]) -> None:
         """Wait until none of ``keys`` is locked. The caller can rely on that until it next awaits."""
         while (key := self._find_locked_key(keys)) is not None:
-            signal = Signal(self._scheduler)
+            signal = WakeSignal(self._scheduler)
             self._waiters_by_key.setdefault(key, deque()).append(signal)
             await signal.wait()
 

@@ -19,7 +19,7 @@ class PayloadCache:
         self._proposed: dict[tuple[str, bytes], Payload] = {}
 
     def encode(self, payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
-        proposal = codec.encode(payload, key, texts)
+        proposal = codec.encode_as_proposal(payload, key, texts)
         if len(self._proposed) >= MAX_CACHED_PAYLOADS:
             self._proposed.clear()
         self._proposed[proposal.kind, proposal.payload] = payload

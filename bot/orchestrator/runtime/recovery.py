@@ -7,7 +7,7 @@ folded.
 from hashlib import sha256
 
 from bot.errors import BrokenInvariant, NewerLedger
-from bot.log.history import HistoryReader, Snapshot
+from bot.log.history import HistoryReader, StoredSnapshot
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.entry import CommittedEntry
@@ -104,10 +104,10 @@ def get_entry_time(history: HistoryReader, index: Index) -> Instant:
     return committed.entry.recorded_at
 
 
-def build_snapshot(state: State) -> Snapshot:
+def build_snapshot(state: State) -> StoredSnapshot:
     blob = snapshot.serialize_state(state)
     digest = StateHash(sha256(blob).hexdigest())
-    return Snapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
+    return StoredSnapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
 
 
 def find_last_active_time(history: HistoryReader, now: Instant) -> Instant:

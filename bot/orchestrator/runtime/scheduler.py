@@ -18,7 +18,7 @@ TIMER_SLACK_SECONDS = 0.01
 """Seconds by which a timer may miss its time before it is set again."""
 
 
-class Signal:
+class WakeSignal:
     """An event that wakes the one coroutine that waits for it, either when it is set or at a given time.
 
     If it is set while no coroutine waits, the next wait returns at once.
@@ -79,7 +79,7 @@ class Scheduler:
         self._now = now
         self._on_error = on_error
         self._tasks: dict[asyncio.Task[Any], bool] = {}
-        self._wake_heap: list[tuple[Instant, int, Signal]] = []
+        self._wake_heap: list[tuple[Instant, int, WakeSignal]] = []
         self._tie_breaker = count()
         self._loop = asyncio.get_running_loop()
         self._timer: asyncio.TimerHandle | None = None
@@ -107,7 +107,7 @@ class Scheduler:
         """Run ``coroutines`` concurrently, and return their results in order. None of them may raise."""
         if len(coroutines) == 1:
             return (await coroutines[0],)
-        done = Signal(self)
+        done = WakeSignal(self)
         tasks = [self.start(coroutine) for coroutine in coroutines]
         for task in tasks:
             task.add_done_callback(lambda _: done.set())
@@ -117,7 +117,7 @@ class Scheduler:
 
     async def sleep_until(self, wake_at: Instant) -> None:
         if wake_at > self._now():
-            await Signal(self).wait(wake_at)
+            await WakeSignal(self).wait(wake_at)
 
     async def yield_control(self) -> None:
         """Let all other coroutines that are ready run first."""
@@ -126,7 +126,7 @@ class Scheduler:
     async def wait_forever(self) -> None:
         """Wait until the coroutine is cancelled, which happens when the replica stops or no longer leads."""
         while True:
-            await Signal(self).wait()
+            await WakeSignal(self).wait()
 
     def cancel(self, *, persistent: bool) -> None:
         """Cancel all coroutines. The persistent ones are cancelled only if ``persistent`` is true."""
@@ -151,7 +151,7 @@ class Scheduler:
         self._drop_unused_wake_times()
         return self._wake_heap[0][0] if self._wake_heap else None
 
-    def schedule_wake(self, signal: Signal, wake_at: Instant) -> None:
+    def schedule_wake(self, signal: WakeSignal, wake_at: Instant) -> None:
         """Arrange for ``signal`` to be checked at the time ``wake_at``."""
         if wake_at not in signal.queued:
             signal.queued.add(wake_at)

@@ -26,7 +26,7 @@ from bot.text.escape import escape_markdown, quote_as_code
 from bot.text.outline import read_entry_texts
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 MAX_TASK_CHARS = 200
 """The number of code points that are kept of a checklist entry."""
@@ -73,16 +73,16 @@ class Audience:
     """Collects the items whose titles were shown."""
     prepared: Mapping[Message, Any] = field(default_factory=dict, compare=False)
     """Maps a message to the session that was read for it, or to the result of its search."""
-    _work: list[Work] = field(default_factory=list, compare=False, init=False)
+    _work: list[WorkModel] = field(default_factory=list, compare=False, init=False)
 
     @property
-    def work(self) -> Work:
+    def work(self) -> WorkModel:
         """The model of work for these readers, which says what is done, blocked and ready."""
         if not self._work:  # with a bound method, only the garbage collector could free the state
             can_see = cache(partial(_can_name_repo, self.state, self.where))
             full_state = self.state.include_unreachable_repos()
             would_see = partial(_can_name_repo_ignoring_reach, full_state, self.where)
-            self._work.append(Work(self.state, can_see, self.now, would_see))
+            self._work.append(WorkModel(self.state, can_see, self.now, would_see))
         return self._work[0]
 
     def get_entry_texts(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:

@@ -18,13 +18,13 @@ from bot.state.feature_tables.branches import list_base_pulls
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
-from bot.work.closing import Closer, determine_issue_closers
-from bot.work.references import is_text_waived
-from bot.work.status import Work
+from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
+from bot.work.references import are_unresolved_references_in_text_waived
+from bot.work.status import WorkModel
 
 
 @dataclass(frozen=True, slots=True)
-class Dependency:
+class DependencyFinding:
     """An item that a pull request or an issue depends on, with the status of that dependency."""
 
     item: IssueId
@@ -51,11 +51,11 @@ class DependencyFindings:
     """
 
     item: IssueId
-    open: tuple[Dependency, ...] = ()
+    open: tuple[DependencyFinding, ...] = ()
     """The dependencies of ``item`` that are neither met nor waived."""
-    waived: tuple[Dependency, ...] = ()
+    waived: tuple[DependencyFinding, ...] = ()
     """The dependencies of ``item`` that are not met, but waived."""
-    done: tuple[Dependency, ...] = ()
+    done: tuple[DependencyFinding, ...] = ()
     """The dependencies of ``item`` that are met."""
     needed_by: tuple[IssueId, ...] = ()
     """The items that depend on ``item``."""
@@ -67,7 +67,7 @@ class DependencyFindings:
     """The dependencies that the words of a text may mean."""
     based_on: tuple[IssueId, ...] = ()
     """The open pull requests from the base branch of ``item``."""
-    left_open: tuple[tuple[IssueId, Closer], ...] = ()
+    left_open: tuple[tuple[IssueId, IssueClosingOutcome], ...] = ()
     """The issues that ``item`` says it closes, and that its merge will not close."""
     closed: tuple[IssueId, ...] = ()
     """The issues that ``item`` says it closes, and that ecos will close."""
@@ -112,7 +112,7 @@ def collect_dependency_findings(
     unread = (*find_unresolved_dependencies(item, audience), *inherited)
     if audience.state.app is not None and not inherited and _has_lost_dependency(item, audience):
         unread += (UnresolvedDependency(Origin(item), 1, "", UnresolvedCause.LOST),)
-    closers = determine_issue_closers(item, audience.work).items()
+    closers = determine_how_pull_closes_issues(item, audience.work).items()
     stated_items = {dependency.item for dependency in dependencies}
     return DependencyFindings(
         item,
@@ -124,7 +124,8 @@ def collect_dependency_findings(
         misread=tuple(
             reference
             for reference in unread
-            if not reference.inverse and not is_text_waived(item, reference.origin, state)
+            if not reference.inverse
+            and not are_unresolved_references_in_text_waived(item, reference.origin, state)
         ),
         guessed=tuple(
             guess
@@ -135,7 +136,7 @@ def collect_dependency_findings(
             base_pull for base_pull in list_base_pulls(item, state) if base_pull not in stated_items
         ),
         left_open=tuple(closing for closing in closers if not closing[1].closes_issue),
-        closed=tuple(issue for issue, closer in closers if closer is Closer.ECOS),
+        closed=tuple(issue for issue, closer in closers if closer is IssueClosingOutcome.ECOS),
         circle=_find_dependency_cycle(item, unmet, audience),
         waiver=waiver,
     )
@@ -143,7 +144,7 @@ def collect_dependency_findings(
 
 def list_dependencies(
     item: IssueId, audience: Audience, merging_together: Collection[IssueId] = ()
-) -> tuple[Dependency, ...]:
+) -> tuple[DependencyFinding, ...]:
     """Return the dependencies of ``item``, met or not, with one for each item that it depends on."""
     return tuple(
         {
@@ -155,7 +156,7 @@ def list_dependencies(
 
 def _list_inherited_and_own_dependencies(
     item: IssueId, audience: Audience, merging_together: Collection[IssueId]
-) -> Iterator[Dependency]:
+) -> Iterator[DependencyFinding]:
     """Yield the dependencies of the issues that ``item`` closes, and then its own, which override them."""
     state = audience.state
     for dependency, closes in audience.work.find_merge_dependencies(item):
@@ -163,7 +164,7 @@ def _list_inherited_and_own_dependencies(
         done = (
             audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
         )
-        yield Dependency(
+        yield DependencyFinding(
             item=dependency.item,
             state=audience.get_item_state(dependency.item),
             proof=next(
@@ -183,7 +184,7 @@ def _list_inherited_and_own_dependencies(
 
 
 def _find_dependency_cycle(
-    item: IssueId, unmet: list[Dependency], audience: Audience
+    item: IssueId, unmet: list[DependencyFinding], audience: Audience
 ) -> ItemPath | None:
     """Return a cycle of open items that leads through ``item`` and one of its ``unmet`` dependencies, or None."""
 
@@ -225,7 +226,7 @@ def _has_lost_dependency(item: IssueId, audience: Audience) -> bool:
     deleted repositories.
     """
     state = audience.state
-    if audience.work.has_unreachable_merge_blocker(item):
+    if audience.work.has_merge_blocker_in_unreachable_repo(item):
         return True
     lost_repos = {
         repo
@@ -235,7 +236,7 @@ def _has_lost_dependency(item: IssueId, audience: Audience) -> bool:
     }
     if not lost_repos:
         return False
-    work = Work(
+    work = WorkModel(
         state, lambda repo: repo in lost_repos or audience.can_name_repo(repo), audience.now
     )
     return any(

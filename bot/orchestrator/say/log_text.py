@@ -9,7 +9,7 @@ from bot.github.objects import GHOST
 from bot.log.history import HistoryReader
 from bot.orchestrator.say.audience import Audience
 from bot.record.comment import describe_comment
-from bot.record.detail import WriteDetail
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.entry import Entry
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
@@ -58,7 +58,7 @@ class LogFormatter:
         return quote_as_code(words[span.start : span.end]) if words is not None else "(erased)"
 
 
-AnyLogged = TypeVar("AnyLogged", bound=Fact | WriteDetail | FeatureInbound)
+AnyLogged = TypeVar("AnyLogged", bound=Fact | WriteOutcomeDetail | FeatureInbound)
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,14 +14,14 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import (
-    Dependency,
+    DependencyFinding,
     collect_dependency_findings,
     list_dependencies,
 )
 from bot.state.cycles import ItemPath, find_cycles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import find_reachable
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 MAX_REPORTED_CYCLES = 10
 """The maximum number of cycles that are reported. Each takes a search, and further ones show once these are gone."""
@@ -33,7 +33,7 @@ class MergeStep:
     """An open item in a merge order, with what it waits for."""
 
     item: IssueId
-    waits: tuple[Dependency, ...]
+    waits: tuple[DependencyFinding, ...]
     """The item's dependencies that are neither met nor waived."""
     unread: int
     """The number of dependencies in the item's description that name no item."""
@@ -98,12 +98,14 @@ def is_pull(item: IssueId, audience: Audience) -> bool:
     return snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST
 
 
-def list_contributing_items(item: IssueId, work: Work) -> Iterator[IssueId]:
+def list_contributing_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items that are the work of ``item``, the pull requests that close it, and those that its
     entries cite.
     """
-    yield from (*work.find_work_items(item), *work.get_neighbours(item).closed_by)
-    cited = (cited_item for entry in work.list_entries(item) for cited_item in entry.cites)
+    yield from (*work.find_child_work_items(item), *work.get_neighbours(item).closed_by)
+    cited = (
+        cited_item for entry in work.list_plan_work_entries(item) for cited_item in entry.cites
+    )
     snapshots = (
         work.state.items.get(cited_item)
         for cited_item in cited
@@ -112,14 +114,14 @@ def list_contributing_items(item: IssueId, work: Work) -> Iterator[IssueId]:
     yield from (snapshot.id for snapshot in snapshots if snapshot and snapshot.is_open_pull)
 
 
-def _list_waiting_items(item: IssueId, work: Work) -> Iterator[IssueId]:
+def _list_waiting_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items that wait for ``item``: the issues that it closes, and its dependents.
 
     A pull request also waits for what blocks the issues that it closes, so those that close a dependent are
     included.
     """
     yield from work.get_neighbours(item).closes
-    for dependent in {*work.find_stated_dependents(item), *work.list_blocked_items(item)}:
+    for dependent in {*work.find_stated_dependents(item), *work.list_items_blocked_by(item)}:
         yield from (dependent, *work.get_neighbours(dependent).closed_by)
 
 

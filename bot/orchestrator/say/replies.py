@@ -38,24 +38,24 @@ from bot.record.comment import split_comment_id
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import (
-    DoctorShown,
     GraphShown,
     HelpShown,
-    LimitReached,
+    HourlyReplyLimitReached,
+    LateCommandSkipped,
+    LinkOriginsShown,
     Message,
     MistakeKind,
     MistakeNoted,
-    NotRun,
+    SetupReportShown,
     StatusShown,
-    WhyShown,
 )
-from bot.record.observed import MAX_COMMAND_AGE, Lacks
+from bot.record.observed import MAX_COMMAND_AGE, MissingAppPermissions
 from bot.registry import Registry, cache_until_registries_change
 from bot.state import repo_settings
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
 from bot.text.escape import quote_as_code
-from bot.text.relations import list_canonical_words
+from bot.text.relations import list_canonical_relation_words
 from bot.text.templates import Markdown
 from bot.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.work.endings import get_end_reason
@@ -138,7 +138,7 @@ def _build_help_line(row: CommandSpec[Any], language: Language) -> dict[str, str
     return {"form": row.minimal_usage, "natural": natural, "help": row.render_help(language)}
 
 
-def _render_doctor(message: DoctorShown, audience: Audience) -> str:
+def _render_doctor(message: SetupReportShown, audience: Audience) -> str:
     item = message.item
     state = audience.state
     texts = TEXTS[audience.language]
@@ -178,7 +178,9 @@ def _render_config_mistakes(where: RepositorySnapshot, audience: Audience) -> It
             yield TEXTS[audience.language].file_wrong(path=place.path, name=str(name), lines=lines)
 
 
-def _render_missing_grants(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
+def _render_missing_grants(
+    lacks: MissingAppPermissions | None, audience: Audience
+) -> Iterator[str]:
     """Yield the lines that name the permissions and events which the App lacks, or say that this is unknown."""
     texts = TEXTS[audience.language]
     if lacks is None:
@@ -273,7 +275,7 @@ def _render_link_row(item: IssueId, link: Link, audience: Audience) -> str:
 
 def _render_unresolved_notice(item: IssueId, audience: Audience) -> str:
     """Render the notice about stated dependencies of ``item`` that its own readers cannot find."""
-    if references := audience.work.list_unresolved_references(item):
+    if references := audience.work.list_unresolved_blocker_references(item):
         places = dict.fromkeys(
             _describe_reference_location(reference, audience)
             for reference in references[:MAX_LISTED_NAMES]
@@ -297,7 +299,9 @@ def _render_unresolved_notice(item: IssueId, audience: Audience) -> str:
 
 def _render_unresolved_entries(plan: IssueId, audience: Audience) -> str:
     """Render the entries of ``plan`` whose item is missing or hidden. They have no link that could show them."""
-    entries = [entry for entry in audience.work.get_listing(plan).entries if entry.unresolved]
+    entries = [
+        entry for entry in audience.work.get_plan_entry_listing(plan).entries if entry.unresolved
+    ]
     if not entries:
         return ""
     texts = TEXTS[audience.language]
@@ -370,7 +374,7 @@ def _render_graph(message: GraphShown, audience: Audience) -> str:
     return f"{drawing}\n\n{texts.left_out(count=left_out)}" if left_out > 0 else drawing
 
 
-def _render_why(message: WhyShown, audience: Audience) -> str:
+def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
     item = message.item
     texts = TEXTS[audience.language]
     links = audience.list_visible_links(item, confirmed=False)
@@ -507,12 +511,12 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
         command=mistake.command or "",
         suggestion=mistake.suggestion or "",
         relations=Markdown(", ").join(
-            Markdown("`{}`").format(word) for word in list_canonical_words()
+            Markdown("`{}`").format(word) for word in list_canonical_relation_words()
         ),
     )
 
 
-def _render_not_run(message: NotRun, audience: Audience) -> str:
+def _render_not_run(message: LateCommandSkipped, audience: Audience) -> str:
     item = message.item
     name = (
         audience.render_item_link(item) if item is not None and audience.can_see_item(item) else ""
@@ -528,13 +532,13 @@ MESSAGE_RENDERERS = Registry[MessageRenderer[Any]](
     MessageRenderer(HelpShown, _render_help),
     MessageRenderer(StatusShown, _render_status),
     MessageRenderer(GraphShown, _render_graph),
-    MessageRenderer(WhyShown, _render_why),
-    MessageRenderer(DoctorShown, _render_doctor),
+    MessageRenderer(LinkOriginsShown, _render_why),
+    MessageRenderer(SetupReportShown, _render_doctor),
     MessageRenderer(
-        LimitReached,
+        HourlyReplyLimitReached,
         lambda _, audience: TEXTS[audience.language].limit_reached(most=MAX_REPLIES_PER_HOUR),
     ),
-    MessageRenderer(NotRun, _render_not_run),
+    MessageRenderer(LateCommandSkipped, _render_not_run),
     MessageRenderer(MistakeNoted, _render_mistake),
 )
 """The renderers of all messages: those of the core, and those that features register."""

@@ -17,8 +17,8 @@ from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.model import State
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import Mention
-from bot.text.relations import Grammar
+from bot.text.mentions import ItemMention
+from bot.text.relations import GrammarSettings
 from bot.vocabulary import IssueId, Permission, Relation, TextId
 from bot.work.references import BlockerReference
 
@@ -104,7 +104,7 @@ def find_inherited_unresolved(pull: IssueId, audience: Audience) -> Iterator[Unr
     """Yield the unresolved dependencies in other items' texts that block ``pull``, such as in an issue that
     it closes.
     """
-    for reference in audience.work.list_unresolved_merge_references(pull):
+    for reference in audience.work.list_unresolved_merge_blocker_references(pull):
         if reference.origin.item != pull:
             yield locate_reference(reference, audience)
 
@@ -120,7 +120,7 @@ def locate_reference(reference: BlockerReference, audience: Audience) -> Unresol
 
 
 def _find_unresolved_in_text(
-    source: str, origin: Origin, grammar: Grammar, audience: Audience
+    source: str, origin: Origin, grammar: GrammarSettings, audience: Audience
 ) -> Iterator[UnresolvedDependency]:
     """Parse the text ``source``, and yield its dependencies that lead to no link, in the order of the text."""
     document = parse_markdown(source)
@@ -162,7 +162,7 @@ def _find_unresolved_in_text(
         )
 
 
-def _may_state_dependency_after(source: str, read_to: int, grammar: Grammar) -> bool:
+def _may_state_dependency_after(source: str, read_to: int, grammar: GrammarSettings) -> bool:
     """Return whether the part of ``source`` after the offset ``read_to``, which was not read, may state a
     dependency.
     """
@@ -194,7 +194,7 @@ def _classify_unread_words(words: str, *, looks_like_reference: bool) -> Unresol
 
 
 def _find_unresolved_cause(
-    mention: Mention, origin: Origin, audience: Audience
+    mention: ItemMention, origin: Origin, audience: Audience
 ) -> UnresolvedCause | None:
     """Return why ``mention``, in the text at ``origin``, leads to no dependency link.
 

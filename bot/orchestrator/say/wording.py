@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
-from bot.text.relations import get_canonical_word
+from bot.text.relations import get_canonical_relation_word
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import FOREVER, Instant, IssueId, Relation
 from bot.work.endings import is_dropped
@@ -48,7 +48,7 @@ def render_unlink_command(link: Link, audience: Audience) -> str:
 
 def render_link_command(link: Link, audience: Audience, command: str = "link") -> str:
     """Return the `/ecos` command that states ``link``, or that applies another ``command`` to it."""
-    relation = get_canonical_word(link.relation, inverse=False)
+    relation = get_canonical_relation_word(link.relation, inverse=False)
     target = audience.render_short_name(link.target)
     source = audience.render_short_name(link.source)
     return f"/ecos {command} {target} as {relation} from {source}"

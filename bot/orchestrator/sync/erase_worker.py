@@ -4,8 +4,8 @@ Each place is erased in batches: when the entry for one batch is committed, its 
 batch is proposed. The state says what is left to do, so a change of leader loses nothing.
 """
 
-from bot.orchestrator.runtime.context import Context
-from bot.record.payload import Erased
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.record.payload import TextsErased
 from bot.record.text import Place
 from bot.vocabulary import TextId
 
@@ -18,7 +18,7 @@ MAX_CONCURRENT_ERASURES = 16
 class EraseWorker:
     """The worker that erases the texts of each place for which the state has a pending erasure."""
 
-    def __init__(self, context: Context) -> None:
+    def __init__(self, context: WorkerContext) -> None:
         self._context = context
         self._wake_signal = context.watch_state(lambda state: state.erasing)
         self._places_in_progress: set[Place] = set()
@@ -42,9 +42,9 @@ class EraseWorker:
         self._wake_signal.set()
 
 
-def build_erasure_batch(place: Place, texts: tuple[TextId, ...], reason: str) -> Erased:
+def build_erasure_batch(place: Place, texts: tuple[TextId, ...], reason: str) -> TextsErased:
     """Return the log payload that erases one batch of the texts at ``place``.
 
     ``texts`` holds all texts that are left there, but at most :data:`MAX_TEXTS_PER_ENTRY`.
     """
-    return Erased(texts, reason, place, rest=len(texts) == MAX_TEXTS_PER_ENTRY)
+    return TextsErased(texts, reason, place, rest=len(texts) == MAX_TEXTS_PER_ENTRY)

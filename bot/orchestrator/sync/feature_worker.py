@@ -6,7 +6,7 @@ Such a worker may, for example, look for changes that no webhook reports.
 from typing import ClassVar
 
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided
 from bot.registry import Registry
@@ -21,7 +21,7 @@ class FeatureWorker:
     persistent: ClassVar[bool] = False
     """Whether the worker keeps running when the others restart because the clock was set back."""
 
-    def __init__(self, context: Context, gather_dependencies: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
         self._context = context
         self._gather_dependencies = gather_dependencies
 

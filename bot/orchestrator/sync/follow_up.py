@@ -12,13 +12,13 @@ from operator import is_
 
 from bot.frozen import dataclass
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import MAX_ITEMS_PER_SWEEP
-from bot.record.action import ActionId, Aspect, Refresh, make_action_id
-from bot.record.inbound import Inbound, SweepDue
+from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
+from bot.record.inbound import Inbound, ItemRefreshSweepDue
 from bot.record.payload import Decided, Received
 from bot.registry import Registry
 from bot.state.model import State
@@ -28,11 +28,11 @@ from bot.work.changes import (
     compute_graph_fingerprint,
     find_affected_items,
     find_changed_items,
-    find_touched_items,
-    get_global_inputs,
+    find_items_touched_by_log_entry,
+    get_state_parts_affecting_all_items,
 )
-from bot.work.references import find_items_with_references
-from bot.work.status import Work, build_work_for_readers
+from bot.work.references import find_items_whose_texts_state_blockers
+from bot.work.status import WorkModel, build_work_for_readers
 
 CAUSE_PREFIX = "follow-up"
 LARGE_COUNT = 100
@@ -59,7 +59,7 @@ FOLLOW_UPS = Registry[FollowUp]()
 class FollowUps(FeatureWorker):
     """The worker that finds the items which a change affects indirectly, and runs the features' follow-ups on them."""
 
-    def __init__(self, context: Context, gather_dependencies: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
         super().__init__(context, gather_dependencies)
         self._last_state: State | None = None
         self._day = 0
@@ -67,7 +67,7 @@ class FollowUps(FeatureWorker):
         self._touched: dict[IssueId, Index] = {}
         self._dirty: dict[IssueId, Index | None] = {}
         """The items to run the follow-ups on, each with the log entry that may have changed it, if one did."""
-        self._refresh_requests: dict[Refresh, tuple[Index, ActionId]] = {}
+        self._refresh_requests: dict[RefreshItemAspect, tuple[Index, ActionId]] = {}
         """For each refresh, the last log entry that requested it, and the id of its action."""
         self._consulted: dict[IssueId, Collection[IssueId]] = {}
         """For each master issue, the items on which the last results of its follow-ups depended, if that is known."""
@@ -80,14 +80,14 @@ class FollowUps(FeatureWorker):
         state = self._context.state
         if not (decided.facts or decided.actions) or decided.cause in state.waiting:
             return
-        items = dict.fromkeys(find_touched_items(state, decided), state.applied)
+        items = dict.fromkeys(find_items_touched_by_log_entry(state, decided), state.applied)
         self._touched |= items
         if decided.cause.startswith(
             f"{CAUSE_PREFIX}:"
         ):  # the item may have changed again meanwhile
             self._dirty |= items
         for position, action in enumerate(decided.actions):
-            if type(action) is Refresh:
+            if type(action) is RefreshItemAspect:
                 self._refresh_requests[action] = (
                     state.applied,
                     make_action_id(decided.cause, position),
@@ -98,7 +98,7 @@ class FollowUps(FeatureWorker):
         self._last_state = None
         state = context.state
         for action, pending in state.outbox.items():
-            if type(pending.action) is Refresh and pending.settle_at is None:
+            if type(pending.action) is RefreshItemAspect and pending.settle_at is None:
                 self._refresh_requests[pending.action] = state.applied, action
         changed_state = context.watch_state(lambda state: state)
         while True:
@@ -143,19 +143,25 @@ class FollowUps(FeatureWorker):
         if (
             before is None
             or previous_day != self._day
-            or not all(map(is_, get_global_inputs(before), get_global_inputs(state)))
+            or not all(
+                map(
+                    is_,
+                    get_state_parts_affecting_all_items(before),
+                    get_state_parts_affecting_all_items(state),
+                )
+            )
         ):
             work = build_work_for_readers(state, None, now)
             self._consulted.clear()
             maintained = (item for item, _ in state.own)
-            with_references = find_items_with_references(state)
+            with_references = find_items_whose_texts_state_blockers(state)
             self._dirty = (
                 dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references))
                 | self._dirty
             )
 
     async def _find_visibly_changed(
-        self, reshaped: dict[IssueId, bool], earlier: Work, work: Work
+        self, reshaped: dict[IssueId, bool], earlier: WorkModel, work: WorkModel
     ) -> set[IssueId]:
         """Return those of the ``reshaped`` items that look different in ``work`` than in ``earlier``.
 
@@ -237,7 +243,7 @@ class FollowUps(FeatureWorker):
         skipped = False
         for follow_up in FOLLOW_UPS.rows:
             if follow_up.aspect and self._is_covered_by_refresh(
-                Refresh(item, follow_up.aspect), since, state
+                RefreshItemAspect(item, follow_up.aspect), since, state
             ):
                 skipped = True
             elif (inbound := follow_up.due(item, audience)) is not None:
@@ -245,7 +251,7 @@ class FollowUps(FeatureWorker):
         if is_master and skipped:
             self._consulted.pop(item, None)
         elif is_master:
-            self._consulted[item] = {item, *audience.work.consulted_items}
+            self._consulted[item] = {item, *audience.work.items_read_so_far}
 
     def _is_due(self, item: IssueId) -> bool:
         """Return whether the follow-ups may run on the dirty ``item`` now.
@@ -258,7 +264,7 @@ class FollowUps(FeatureWorker):
         if since is None:
             return True
         requests = (
-            self._refresh_requests.get(Refresh(item, row.aspect))
+            self._refresh_requests.get(RefreshItemAspect(item, row.aspect))
             for row in FOLLOW_UPS.rows
             if row.aspect
         )
@@ -269,7 +275,9 @@ class FollowUps(FeatureWorker):
         )
         return all(pending is None or pending.settle_at is not None for pending in earlier)
 
-    def _is_covered_by_refresh(self, refresh: Refresh, since: Index | None, state: State) -> bool:
+    def _is_covered_by_refresh(
+        self, refresh: RefreshItemAspect, since: Index | None, state: State
+    ) -> bool:
         """Return whether ``refresh`` was requested or written at or after the change in the log entry ``since``.
 
         If ``since`` is None, there was no change: then return whether the refresh is pending or has failed.
@@ -299,13 +307,16 @@ def _batch_sweeps(inbounds: Collection[Inbound], state: State) -> Iterator[Inbou
     An item with many links is swept alone, since a decision reads all of its links on the event loop.
     """
     items = [
-        item for inbound in inbounds if isinstance(inbound, SweepDue) for item in inbound.items
+        item
+        for inbound in inbounds
+        if isinstance(inbound, ItemRefreshSweepDue)
+        for item in inbound.items
     ]
     alone = {item for item in items if _has_many_links(item, state)}
     swept = [item for item in items if item not in alone]
-    yield from (SweepDue((item,)) for item in sorted(alone))
+    yield from (ItemRefreshSweepDue((item,)) for item in sorted(alone))
     yield from (
-        SweepDue(tuple(swept[start : start + MAX_ITEMS_PER_SWEEP]))
+        ItemRefreshSweepDue(tuple(swept[start : start + MAX_ITEMS_PER_SWEEP]))
         for start in range(0, len(swept), MAX_ITEMS_PER_SWEEP)
     )
-    yield from (inbound for inbound in inbounds if not isinstance(inbound, SweepDue))
+    yield from (inbound for inbound in inbounds if not isinstance(inbound, ItemRefreshSweepDue))

@@ -15,18 +15,18 @@ from bot.orchestrator.decide.github_lookups import MAX_TARGETS
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.orchestrator.inputs.text_parsing import parse_content
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync import import_commands
 from bot.orchestrator.sync.repository_import import Batch, ImportedInbound, RepositoryImport
-from bot.record.import_pages import ImportStep, ListedItem, ListedText
+from bot.record.import_pages import ImportProgressAfterPage, ListedItem, ListedText
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,
     CommentWritten,
     ItemChange,
+    ItemRefreshSweepDue,
     ItemSnapshot,
     ItemWritten,
-    SweepDue,
 )
 from bot.record.link import Origin
 from bot.record.text import Place, Text
@@ -68,10 +68,12 @@ class ImportEntryWriter:
 
     work: RepositoryImport
     """The import that the entries belong to."""
-    _rights_waiters: list[Signal] | None = None
+    _rights_waiters: list[WakeSignal] | None = None
     """One signal for each coroutine that waits while the rights are being fetched; None if no fetch is running."""
 
-    async def log_items(self, page: Sequence[FetchedItem], step: ImportStep | None = None) -> None:
+    async def log_items(
+        self, page: Sequence[FetchedItem], step: ImportProgressAfterPage | None = None
+    ) -> None:
         """Log a page of items. The bodies of new items are read later, by :meth:`log_bodies`.
 
         After lost webhooks, a new open pull request's body is read now, since its check may be written at
@@ -105,7 +107,9 @@ class ImportEntryWriter:
         for listed_item in filter(self._needs_logging, page):
             await self._log_single_item(listed_item)
 
-    async def log_bodies(self, numbers: Iterable[int], step: ImportStep | None = None) -> None:
+    async def log_bodies(
+        self, numbers: Iterable[int], step: ImportProgressAfterPage | None = None
+    ) -> None:
         """Log the stored bodies of the items with these numbers, so that they are read for links."""
         repo_import = self.work
         pending = []
@@ -122,7 +126,7 @@ class ImportEntryWriter:
         await self._log_texts("bodies", pending, step)
 
     async def log_comments(
-        self, page: Sequence[FetchedComment], step: ImportStep | None = None
+        self, page: Sequence[FetchedComment], step: ImportProgressAfterPage | None = None
     ) -> None:
         """Log the comments of a page that may state a link or concern a question, and answer new commands.
 
@@ -147,7 +151,9 @@ class ImportEntryWriter:
                 if comment.id == find_maintained_comment(
                     item, state
                 ):  # somebody may have edited it
-                    await repo_import.log_inbounds(ImportedInbound(cause_suffix, SweepDue((item,))))
+                    await repo_import.log_inbounds(
+                        ImportedInbound(cause_suffix, ItemRefreshSweepDue((item,)))
+                    )
             elif statement is None:
                 mentions = count_possible_mentions(comment.body)
                 if mentions or self.has_unknown_blocker(comment.body, state.items[item]):
@@ -169,7 +175,7 @@ class ImportEntryWriter:
         await self._log_texts("comments", pending, step)
 
     async def log_pull_heads(
-        self, page: Sequence[FetchedPullHead], step: ImportStep | None = None
+        self, page: Sequence[FetchedPullHead], step: ImportProgressAfterPage | None = None
     ) -> None:
         """Log the head commit and the branches of each listed pull request, if they differ from the stored ones.
 
@@ -246,11 +252,11 @@ class ImportEntryWriter:
         """
         repo_import = self.work
         if self._rights_waiters is not None:
-            fetch_ended = Signal(repo_import.context.scheduler)
+            fetch_ended = WakeSignal(repo_import.context.scheduler)
             self._rights_waiters.append(fetch_ended)
             await fetch_ended.wait()
         if repo_import.repo not in repo_import.around.rights:
-            self._rights_waiters = waiters = list[Signal]()
+            self._rights_waiters = waiters = list[WakeSignal]()
             try:
                 repo_import.around.rights[repo_import.repo] = await fetch_permissions(
                     repo_import.repository, writer, repo_import.send_request
@@ -285,7 +291,7 @@ class ImportEntryWriter:
         )
 
     async def _log_texts(
-        self, list_name: str, pending: list[_PendingText], step: ImportStep | None
+        self, list_name: str, pending: list[_PendingText], step: ImportProgressAfterPage | None
     ) -> None:
         """Log the ``pending`` texts in batches, and fetch first what the decision about each batch needs."""
         repo_import = self.work
@@ -379,7 +385,7 @@ def _contains_any_name(text: str, names: Iterable[str]) -> bool:
 
 
 def _split_into_batches(
-    pending: Iterable[_PendingText], step: ImportStep | None, applied_index: Index
+    pending: Iterable[_PendingText], step: ImportProgressAfterPage | None, applied_index: Index
 ) -> Iterator[Batch]:
     """Split the ``pending`` texts into batches that each fit into one log entry. The last batch carries ``step``."""
     batch = Batch(applied_index)

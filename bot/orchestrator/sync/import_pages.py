@@ -30,7 +30,7 @@ from bot.orchestrator.sync.import_entries import ImportEntryWriter
 from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import RelationImporter
 from bot.orchestrator.sync.repository_import import ImportedInbound, ImportJob, RepositoryImport
-from bot.record.import_pages import ImportStep, Query
+from bot.record.import_pages import ImportProgressAfterPage, Query
 from bot.record.inbound import ImportEnded
 from bot.state import imports
 from bot.state.imports import ITEM_LIST_NAME
@@ -46,7 +46,7 @@ MAX_PAUSE_WITHOUT_REWIND_MS = MINUTE
 """If an import was interrupted for longer than this, it resumes a list one page earlier."""
 
 Found = TypeVar("Found")
-PageHandler = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
+PageHandler = Callable[[Sequence[Found], ImportProgressAfterPage], Awaitable[None]]
 
 
 @dataclass(slots=True)
@@ -111,7 +111,9 @@ class Importer:
         if ITEM_LIST_NAME in lists.read:
             if lists.followed is None:
                 await self._sync_relations_and_deletions()
-            await repo_import.way.run_all(self._import_bodies, *self._build_remaining_list_jobs())
+            await repo_import.way.run_import_jobs(
+                self._import_bodies, *self._build_remaining_list_jobs()
+            )
         if lists.followed != lists.read:
             await self.entry_writer.reread_texts_with_unknown_rights()
             await PullImporter(self.entry_writer, partial(self._parse_page, PULLS)).run()
@@ -128,7 +130,9 @@ class Importer:
                 ImportedInbound("end", ImportEnded(self.repo_import.repo, self.repo_import.since))
             )
 
-    async def _import_item_page(self, page: Sequence[FetchedItem], step: ImportStep) -> None:
+    async def _import_item_page(
+        self, page: Sequence[FetchedItem], step: ImportProgressAfterPage
+    ) -> None:
         """Log a page of items, and remember which bodies and relations must be read later."""
         repo_import = self.repo_import
         stored_items = self.repo_import.state.items
@@ -178,7 +182,7 @@ class Importer:
         if BODIES not in self.lists.read:
             progress = imports.get_import_progress(self.repo_import.state, self.repo_import.repo)
             if progress is not None and progress.bodies:
-                await self.entry_writer.log_bodies(progress.bodies, ImportStep(BODIES))
+                await self.entry_writer.log_bodies(progress.bodies, ImportProgressAfterPage(BODIES))
             else:
                 await self.entry_writer.log_bodies(self.lists.bodies)
             self.lists.read.add(BODIES)
@@ -226,7 +230,9 @@ class Importer:
         """Import a list of comments, or only those that changed if this import reads only changes."""
         changed_since = self.repo_import.changed
 
-        async def handle_page(page: Sequence[listing.FetchedComment], step: ImportStep) -> None:
+        async def handle_page(
+            page: Sequence[listing.FetchedComment], step: ImportProgressAfterPage
+        ) -> None:
             # The last step of a list of changes is not worth a log entry.
             is_last_page_of_changes = changed_since is not None and step.onward is None
             await self.entry_writer.log_comments(page, None if is_last_page_of_changes else step)
@@ -281,8 +287,8 @@ class Importer:
                 self.lists.unread[list_name] = str(refusal)
                 return
             next_call = reader.build_next_page_call(later_page_call, outcome)
-            step = ImportStep(list_name, next_call.query if next_call else None)
-            await repo_import.way.run_all(
+            step = ImportProgressAfterPage(list_name, next_call.query if next_call else None)
+            await repo_import.way.run_import_jobs(
                 partial(handle_page, page, step), partial(fetch_page, next_call)
             )
         self.lists.read.add(list_name)

@@ -20,7 +20,7 @@ from bot.record.link import Link
 from bot.record.snapshots import Branches, ItemSnapshot
 from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.graph import find_inferred_proofs
-from bot.text.pull_names import may_name_issue
+from bot.text.pull_names import may_title_name_issue
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 MAX_UNINFORMATIVE_PULLS_IN_A_ROW = 100
@@ -172,7 +172,7 @@ class PullImporter:
         issue = IssueId(pull.id.repo, branches.number if branches else 0)
         return (
             Link(pull.id, Relation.RELATES, issue) in state.links
-            or may_name_issue(self._repo_import.context.words(pull.title) or "")
+            or may_title_name_issue(self._repo_import.context.words(pull.title) or "")
             or any(find_inferred_proofs(state, pull.id))
         )
 

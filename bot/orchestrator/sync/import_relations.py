@@ -297,7 +297,11 @@ class RelationImporter:
         if self._attempted_writes_cache[0] is not outbox:
             self._attempted_writes_cache = (
                 outbox,
-                {pending.action.threads for pending in outbox.values() if pending.attempts},
+                {
+                    pending.action.affected_threads
+                    for pending in outbox.values()
+                    if pending.attempts
+                },
             )
         return (link.source, link.target) in self._attempted_writes_cache[1]
 

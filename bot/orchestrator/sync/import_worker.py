@@ -11,9 +11,9 @@ from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
 from bot.orchestrator.sync.repository_import import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
 from bot.record.inbound import (
@@ -81,7 +81,7 @@ class _RunningImport:
             repo=repo, since=since, changed=changed, context=context, around=around, way=self
         )
         self._importer = Importer(self.repo_import, progress.lists)
-        self.load_changed = Signal(context.scheduler)
+        self.load_changed = WakeSignal(context.scheduler)
         """Wakes a paused import. It is set when the number of undecided causes drops."""
         self.last_progress_at = context.now
 
@@ -108,7 +108,7 @@ class _RunningImport:
         await self.yield_to_other_work()
         return outcome
 
-    async def run_all(self, *jobs: ImportJob) -> None:
+    async def run_import_jobs(self, *jobs: ImportJob) -> None:
         """Run ``jobs`` one after another, since GitHub asks Apps not to send concurrent requests."""
         for job in jobs:
             await job()
@@ -148,7 +148,7 @@ class _RunningImport:
 class ImportWorker:
     """Runs the pending imports, one at a time for each installation."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         self.context = context
         self.on_progress: Callable[[], None] = lambda: None
         """A callback that is called when an import ends or makes progress."""

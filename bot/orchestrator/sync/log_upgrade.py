@@ -16,8 +16,8 @@ from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans, match_parts_to_entries
 from bot.record import codec
-from bot.record.fact import EntriesRead
-from bot.record.inbound import ItemSnapshot, LookDue, SweepDue
+from bot.record.fact import PlanEntriesParsed
+from bot.record.inbound import ItemPollDue, ItemRefreshSweepDue, ItemSnapshot
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
 from bot.record.text import TextLookup
@@ -25,7 +25,7 @@ from bot.state.events import get_item_state
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
-from bot.text.entries import Outline
+from bot.text.entries import PlanOutline
 from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, ItemState, TextId
 
@@ -84,7 +84,7 @@ def _get_effective_description(item: ItemSnapshot, state: State) -> TextId | Non
 
 def _reread_plan_entries(
     items: Iterable[IssueId], state: State, words: TextLookup
-) -> Iterator[EntriesRead | None]:
+) -> Iterator[PlanEntriesParsed | None]:
     """Parse the descriptions of ``items`` again. Yield the entries of each, or None if the state has the same
     entries.
     """
@@ -99,7 +99,7 @@ def _reread_plan_entries(
         grammar = name_lookup.get_thread_grammar(state, state.app, where)
         outline = parse_content(text, grammar, plan=True).outline if may_list_work(text) else None
         fact = resolve_outline(
-            outline or Outline(), replace(item, body=body), where, state, state.app.user
+            outline or PlanOutline(), replace(item, body=body), where, state, state.app.user
         )
         yield None if convert_to_plan_entries(fact) == PLAN_ENTRIES.of(state).get(item.id) else fact
 
@@ -136,7 +136,7 @@ class EarlierEntries(FeatureWorker):
             raise
         if context.is_upgrading:
             context.is_upgrading = False
-            await context.propose(Received(SweepDue(())), UPGRADE_MARKER_CAUSE)
+            await context.propose(Received(ItemRefreshSweepDue(())), UPGRADE_MARKER_CAUSE)
 
     async def _reread_texts(self) -> None:
         """Log a request to read each text again whose record is incomplete, and wait until all are decided."""
@@ -175,6 +175,6 @@ class EarlierEntries(FeatureWorker):
             installation = state.repositories[pull.repo].installation
             if installation is not None and not state.is_suspended(installation):
                 causes.append(f"pulls-{ENTRIES_RULES_VERSION}:{pull.repo}/{pull.number}")
-                await context.propose(Received(LookDue(pull)), causes[-1])
+                await context.propose(Received(ItemPollDue(pull)), causes[-1])
         for cause in causes:
             await context.wait_for_decision(cause)

@@ -20,9 +20,9 @@ from bot.github.reconcile import (
     is_redelivery_accepted,
     read_delivery_payload,
 )
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
-from bot.record.payload import DeliveryMissed, Reconciled
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
+from bot.record.payload import DeliveryMissed, WebhookDeliveriesReconciled
 from bot.state.deliveries import get_redelivery_window
 from bot.vocabulary import Duration, Instant
 
@@ -71,12 +71,12 @@ class MissedWebhookFetcher:
     """
 
     def __init__(
-        self, context: Context, is_logged: Callable[[str], bool], receive: PayloadReceiver
+        self, context: WorkerContext, is_logged: Callable[[str], bool], receive: PayloadReceiver
     ) -> None:
         self._context = context
         self._is_logged = is_logged
         self._receive_payload = receive
-        self._wake_signal = Signal(context.scheduler)
+        self._wake_signal = WakeSignal(context.scheduler)
         self._heap: list[tuple[int, Instant, int, str]] = []
         self._pending_causes: set[str] = set()
         self._given_up: set[str] = set()
@@ -237,7 +237,7 @@ class MissedWebhookFetcher:
         self.on_give_up()
 
     async def _log_as_ignored(self, cause: str) -> None:
-        await self._context.propose(Reconciled(Instant(0), ignored=True), cause)
+        await self._context.propose(WebhookDeliveriesReconciled(Instant(0), ignored=True), cause)
         self._forget_delivery(cause)
 
     def _retry_with_backoff(self, cause: str, missed: DeliveryMissed) -> None:

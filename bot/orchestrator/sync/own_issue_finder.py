@@ -3,8 +3,8 @@
 from typing import Generic, TypeVar
 
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.fact import ItemObserved
 from bot.record.inbound import ItemSnapshot
@@ -20,10 +20,10 @@ class OwnIssueFinder(FeatureWorker, Generic[Mark]):
     They stay in ``_unlinked`` until the subclass has linked them.
     """
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._unlinked: dict[IssueId, Mark] = {}
-        self._changed = Signal(context.scheduler)
+        self._changed = WakeSignal(context.scheduler)
 
     def on_decision(self, decided: Decided) -> None:
         for fact in decided.facts:

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import MAX_TASK_CHARS
 from bot.record.fact import PlanEntry
 from bot.record.inbound import FeatureInbound
@@ -12,7 +12,7 @@ from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
 from bot.state.model import State
 from bot.text.outline import read_entry_texts
-from bot.text.same_work import measure_similarity, prepare_title
+from bot.text.same_work import measure_similarity, prepare_title_for_comparison
 from bot.vocabulary import IssueId, Relation, TextId
 
 MAX_COMPARED_ENTRIES = 200
@@ -63,12 +63,12 @@ def match_parts_to_entries(plan: IssueId, state: State, words: TextLookup) -> Pa
         if _is_entry_without_reference(entry)
     ]
     wordings = {
-        position: prepare_title(lines.get(entry.start, ""))
+        position: prepare_title_for_comparison(lines.get(entry.start, ""))
         for position, entry in entries[:MAX_COMPARED_ENTRIES]
     }
     ranked: list[tuple[float, int, IssueId]] = []
     for part, title in titles.items():
-        wording = prepare_title(words(title) or "")
+        wording = prepare_title_for_comparison(words(title) or "")
         positions = defaultdict[float, list[int]](list)
         for position, line in wordings.items():
             positions[measure_similarity(line, wording)].append(position)
@@ -78,7 +78,7 @@ def match_parts_to_entries(plan: IssueId, state: State, words: TextLookup) -> Pa
     return tuple((position, part) for _, position, part in sorted(ranked))
 
 
-async def log_part_matches(plan: IssueId, context: Context) -> None:
+async def log_part_matches(plan: IssueId, context: WorkerContext) -> None:
     """Log the matches between the entries and parts of ``plan`` if they changed, and wait until that is decided."""
     state = context.state
     matches = match_parts_to_entries(plan, state, context.words)
@@ -88,6 +88,6 @@ async def log_part_matches(plan: IssueId, context: Context) -> None:
         await context.wait_for_decision(cause)
 
 
-async def log_part_matches_of_all_plans(context: Context) -> None:
+async def log_part_matches_of_all_plans(context: WorkerContext) -> None:
     for plan in sorted(PLAN_ENTRIES.of(context.state)):
         await log_part_matches(plan, context)

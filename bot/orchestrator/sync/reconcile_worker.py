@@ -12,13 +12,13 @@ from bot.github.reader import NotOffered
 from bot.github.reconcile import (
     DeliveryAttempt,
     DeliveryWindow,
-    MissedDeliveries,
+    MissedDeliveryReport,
     find_missed_deliveries,
 )
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.missed_webhooks import MissedWebhookFetcher, PayloadReceiver
-from bot.record.payload import DeliveryMissed, Reconciled, make_webhook_cause
+from bot.record.payload import DeliveryMissed, WebhookDeliveriesReconciled, make_webhook_cause
 from bot.state.deliveries import find_start_of_lost_deliveries, get_redelivery_window
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Duration, Index, Instant
@@ -56,7 +56,7 @@ class WebhookInbox:
 class ReconcileWorker:
     """Regularly compares GitHub's list of webhook deliveries with the log, and logs the missing ones."""
 
-    def __init__(self, context: Context, inbox: WebhookInbox) -> None:
+    def __init__(self, context: WorkerContext, inbox: WebhookInbox) -> None:
         self._context = context
         self._inbox = inbox
         self._checked_until = Instant(0)
@@ -67,7 +67,7 @@ class ReconcileWorker:
         self._awaited_attempts: list[DeliveryAttempt] = []
         """The deliveries that were sent before ecos last came back online, but are too recent to count as missing."""
         self._has_delivery_list = True
-        self._progressed = Signal(context.scheduler)
+        self._progressed = WakeSignal(context.scheduler)
         self._catch_up.on_give_up = self._progressed.set
 
     async def run(self) -> None:
@@ -149,7 +149,7 @@ class ReconcileWorker:
         """Queue a delivery for fetching. This is called when the delivery is logged as missing."""
         self._catch_up.queue_delivery(cause, sent_at)
 
-    async def _compare_deliveries(self) -> MissedDeliveries | None:
+    async def _compare_deliveries(self) -> MissedDeliveryReport | None:
         """Compare GitHub's recent deliveries with the log. Return None if GitHub has no list of deliveries."""
         context = self._context
         limits = self._context.limits
@@ -160,7 +160,7 @@ class ReconcileWorker:
         since = Instant(max(overlap_start, context.now - get_redelivery_window(context.state)))
         window = DeliveryWindow(since, Instant(context.now - limits.grace), limits.grace)
         if window.since >= window.before and context.term == FIRST_TERM:
-            return MissedDeliveries((), since)
+            return MissedDeliveryReport((), since)
         return await find_missed_deliveries(window, self._inbox.is_accounted_for, context.send)
 
     def _find_log_start_time(self) -> Instant:
@@ -171,7 +171,7 @@ class ReconcileWorker:
         recorded_at = first.entry.recorded_at if first is not None else Instant(0)
         return Instant(0) if is_beyond_clock_skew(recorded_at, self._context.now) else recorded_at
 
-    async def _log_missing_deliveries(self, comparison: MissedDeliveries) -> None:
+    async def _log_missing_deliveries(self, comparison: MissedDeliveryReport) -> None:
         """Log the missing deliveries that are not logged as missing yet.
 
         A time counts as checked once every missing delivery before it is in the log.
@@ -209,7 +209,9 @@ class ReconcileWorker:
             periodic and upto - self._get_checkpoint() >= CHECKPOINT_INTERVAL_MS
         ):
             self._last_logged_checkpoint = upto
-            await self._context.propose(Reconciled(upto, lost_since), CHECKPOINT_KEY)
+            await self._context.propose(
+                WebhookDeliveriesReconciled(upto, lost_since), CHECKPOINT_KEY
+            )
 
     def _get_checkpoint(self) -> Instant:
         """Return the time up to which deliveries were checked, according to the log.

@@ -10,10 +10,10 @@ from bot.github.objects import NOBODY, FetchedItem
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.page_parts import is_overtaken, split_page, was_removed_after
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record import codec
 from bot.record.import_pages import (
-    ImportStep,
+    ImportProgressAfterPage,
     ListedItem,
     ListedPull,
     ListedRelation,
@@ -21,7 +21,7 @@ from bot.record.import_pages import (
     PageListed,
 )
 from bot.record.inbound import Actor, Inbound, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.payload import ParkedChoice, Received, Unparked
+from bot.record.payload import Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
 from bot.state.imports import is_scan_installation, make_scan_installation_id
 from bot.state.model import Repository, State
@@ -54,7 +54,7 @@ class ImportPacing(Protocol):
     async def yield_to_other_work(self) -> None:
         """Wait while many other causes are undecided."""
 
-    async def run_all(self, *jobs: ImportJob) -> None:
+    async def run_import_jobs(self, *jobs: ImportJob) -> None:
         """Run all ``jobs``, either in their order or concurrently."""
 
     async def prefetch_named_repositories(
@@ -113,7 +113,7 @@ class Batch:
     items: list[ListedItem] = field(default_factory=list)
     texts: list[ListedText] = field(default_factory=list)
     relations: list[ListedRelation] = field(default_factory=list)
-    step: ImportStep | None = None
+    step: ImportProgressAfterPage | None = None
     new: list[Text] = field(default_factory=list)
     """The contents of the texts that the log does not have yet."""
     pulls: list[ListedPull] = field(default_factory=list)
@@ -132,7 +132,7 @@ class Batch:
             self.step,
             *(pull.item for pull in self.pulls),
         )
-        return sha256(codec.dump(parts)).hexdigest()[:8]
+        return sha256(codec.encode_document(parts)).hexdigest()[:8]
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +147,7 @@ class RepositoryImport:
     """The index of the log entry that began this import."""
     changed: Instant | None
     """If set, the import reads only what changed since this time."""
-    context: Context
+    context: WorkerContext
     around: GatherDependencies
     """What decisions need to gather their inputs, such as the cached rights and the salt for texts."""
     way: ImportPacing
@@ -250,7 +250,7 @@ class RepositoryImport:
             digest = sha256(codec.to_bytes(part)).hexdigest()[:16]
             await self.log_inbounds(ImportedInbound(f"part/{digest}", part))
         if inbounds:
-            await self.context.propose(Unparked(cause, ParkedChoice.DROP, "the import"), cause)
+            await self.context.propose(Unparked(cause, UnparkChoice.DROP, "the import"), cause)
 
     def _drop_deleted_items(self, batch: Batch) -> Batch:
         """Return ``batch`` without the items that were deleted meanwhile, since they and their texts must not

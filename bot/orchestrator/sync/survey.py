@@ -31,7 +31,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.policy import Policy, RepositorySelection, is_left_out_by_name
+from bot.record.policy import Policy, RepositorySelection, is_repository_excluded_by_name
 from bot.state.imports import (
     is_scan_installation,
     is_synthetic_installation,
@@ -182,7 +182,7 @@ async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
         or not is_token_installation(repository.installation)
     ):
         return False
-    if is_left_out_by_name(state.policy.selection, repository.snapshot.name):
+    if is_repository_excluded_by_name(state.policy.selection, repository.snapshot.name):
         return False
     outcome = await send(
         reader.build_repository_call(repository.installation, repository.snapshot.name)

@@ -15,7 +15,7 @@ from bot.errors import Outage
 from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import is_admitted, may_change_selection
 from bot.orchestrator.inputs.incoming_text import get_inbound_source, is_from_removed_source
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.survey import (
     Found,
     build_installation_changes,
@@ -48,7 +48,7 @@ def is_undecided_survey(cause: str, state: State) -> bool:
 class SurveyWorker:
     """Surveys the installations on GitHub whenever that is due, and holds back the causes that need the result."""
 
-    def __init__(self, context: Context) -> None:
+    def __init__(self, context: WorkerContext) -> None:
         self._context = context
         self.opened: Callable[[], None] = lambda: None
         """A callback that is called when causes that waited for a survey may continue."""

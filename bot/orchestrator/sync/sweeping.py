@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.rules.ruleset import RULES_VERSION
-from bot.record.inbound import SweepDue
+from bot.record.inbound import ItemRefreshSweepDue
 from bot.state import keys, repo_settings
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.standing_back import find_take_over
@@ -22,7 +22,7 @@ MAX_ITEMS_PER_SWEEP = 200
 """The maximum number of items in one sweep, which keeps its decision far below the size limit of a log entry."""
 
 
-def list_sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
+def list_sweeps(state: State) -> Iterator[tuple[str, ItemRefreshSweepDue]]:
     """Yield the cause and inbound of each re-check that the last policy change, upgrade, adoption and
     take-over need.
     """
@@ -37,7 +37,7 @@ def list_sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
         for start in range(0, len(items), MAX_ITEMS_PER_SWEEP):
             yield (
                 f"{reason}:{start // MAX_ITEMS_PER_SWEEP}",
-                SweepDue(tuple(items[start : start + MAX_ITEMS_PER_SWEEP])),
+                ItemRefreshSweepDue(tuple(items[start : start + MAX_ITEMS_PER_SWEEP])),
             )
 
 

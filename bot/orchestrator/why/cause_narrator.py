@@ -12,27 +12,27 @@ from bot.orchestrator.why.cause_history import (
 )
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import make_action_id
-from bot.record.clients import InboxRead, TokenChanged
-from bot.record.detail import WriteDetail
+from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.entry import Entry
-from bot.record.group import GroupChanged
+from bot.record.group import ReplicaGroupChanged
 from bot.record.inbound import Inbound
 from bot.record.payload import (
     Attempting,
+    ConfigFilesRead,
     Decided,
     DeliveryMissed,
     Done,
-    Erased,
     Failed,
-    FilesRead,
     MembershipChanged,
     Parked,
     PolicyAdopted,
     Received,
-    Reconciled,
-    Settled,
+    RepeatedWriteChecked,
     TermStarted,
+    TextsErased,
     Unparked,
+    WebhookDeliveriesReconciled,
 )
 from bot.vocabulary import Term
 
@@ -76,9 +76,9 @@ class CauseNarrator:
                 summary = f"{name} {action or ''}".strip()
                 yield f"missed: GitHub sent {summary} at {format_timestamp(sent_at)}, and it did not arrive"
                 yield f"GitHub is asked for its delivery {attempt}"
-            case Reconciled(ignored=True):
+            case WebhookDeliveriesReconciled(ignored=True):
                 yield "it is not needed: ecos ignores it, or has it already"
-            case Reconciled(upto, lost):
+            case WebhookDeliveriesReconciled(upto, lost):
                 yield f"everything that GitHub sent before {format_timestamp(upto)} has arrived, or is noted as missed"
                 if lost is not None:
                     yield (
@@ -91,7 +91,7 @@ class CauseNarrator:
                 yield f"about to {actions.get(action, 'act')} ({action}), in {self._describe_term(term)}"
             case Done():
                 yield self._describe_finished_action(event.payload, actions)
-            case Settled(_, action, term, twins):
+            case RepeatedWriteChecked(_, action, term, twins):
                 yield f"checked again ({action}, {self._describe_term(term)}): {twins} late copies removed"
             case Failed(_, action, reason, retry_at, uncertain):
                 next_step = (
@@ -105,7 +105,7 @@ class CauseNarrator:
                 yield f"{by} said: {verdict.value}"
             case PolicyAdopted(hash_):
                 yield f"policy {hash_[:12]} adopted"
-            case FilesRead(files):
+            case ConfigFilesRead(files):
                 yield "configuration files read"
                 for place, file in files:
                     repository = self.say.audience.state.repositories.get(place.repo)
@@ -121,16 +121,16 @@ class CauseNarrator:
                 yield f"{self._describe_term(term)} began"
             case MembershipChanged(change):
                 yield f"the group of replicas changed: {change}"
-            case GroupChanged(group, added, joined, removed, agreed):
+            case ReplicaGroupChanged(group, added, joined, removed, agreed):
                 lines = [f"{seat.name} added" for seat in added]
                 lines += [f"{replica} joined" for _, replica in joined]
                 lines += [f"certificate {serial[:8]} revoked" for serial in removed]
                 yield f"{group}: {', '.join([*lines, f'now at {agreed}'] if agreed else lines)}"
-            case TokenChanged(digest, grant):
+            case ApiTokenAddedOrRevoked(digest, grant):
                 yield f"token {digest[:8]} " + (f"added as {grant.name}" if grant else "revoked")
-            case InboxRead(holder, index):
+            case InboxMarkedRead(holder, index):
                 yield f"{holder} has read its inbox up to entry {index}"
-            case Erased(texts, reason_for_erasure):
+            case TextsErased(texts, reason_for_erasure):
                 yield f"{len(texts)} texts erased: {reason_for_erasure}"
 
     def _describe_decision(
@@ -179,7 +179,7 @@ class CauseNarrator:
             "it was so already" if was_unneeded else f"GitHub answered {done.status}",
             *(
                 self.say.describe_write_result(detail)
-                for detail in done.details.get_all(WriteDetail)
+                for detail in done.details.get_all(WriteOutcomeDetail)
             ),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",

@@ -9,45 +9,47 @@ from bot.orchestrator.say.log_text import (
     format_provenance,
     format_timestamp,
 )
-from bot.record.detail import CheckKept, WriteDetail
+from bot.record.detail import CheckKept, WriteOutcomeDetail
 from bot.record.fact import (
     DELETED_TEXT_TIME,
-    BodySeen,
-    CommandRan,
+    CommandSetOrUndidSomething,
     CommandsHandled,
-    EntriesRead,
-    EvidenceStated,
     Fact,
-    HeadObserved,
-    Imported,
     InstallationObserved,
     InstallationRemoved,
+    ItemBodyTextSeen,
     ItemObserved,
     ItemRemoved,
-    OperatorAnswered,
-    ReachChanged,
+    LinkEvidenceStated,
+    PlanEntriesParsed,
+    PullHeadObserved,
     ReplyWithheld,
+    RepositoryAccessChanged,
+    RepositoryImportCompleted,
     RepositoryObserved,
     RepositoryRemoved,
+    TerminalCommandAnswered,
 )
-from bot.record.inbound import CommandSubmitted, FeatureInbound, LookDue
+from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound, ItemPollDue
 from bot.record.link import (
-    LinkDeclared,
-    LinkDeclined,
-    LinkRestored,
-    LinkVouched,
+    LinkAddedByCommand,
+    LinkDeclinedByCommand,
+    LinkMentionConfirmed,
+    RetainedLinkDataRestored,
 )
 from bot.registry import Registry, cache_until_registries_change
 
 
-def describe_record(record: Fact | WriteDetail | FeatureInbound, log_text: LogFormatter) -> str:
+def describe_record(
+    record: Fact | WriteOutcomeDetail | FeatureInbound, log_text: LogFormatter
+) -> str:
     """Return the sentence that describes a fact, the result of a write, or an inbound of a feature."""
     return _index_describers_by_type()[type(record)](record, log_text)
 
 
 @cache_until_registries_change
 def _index_describers_by_type() -> dict[
-    type[Fact | WriteDetail | FeatureInbound], Callable[[Any, LogFormatter], str]
+    type[Fact | WriteOutcomeDetail | FeatureInbound], Callable[[Any, LogFormatter], str]
 ]:
     return {description.fact: description.text for description in LOG_DESCRIPTIONS.rows}
 
@@ -63,7 +65,7 @@ def _describe_repository_observed(fact: RepositoryObserved, log_text: LogFormatt
     return f"{repository.name} is {repository.visibility.value}, ecos is {reach} there"
 
 
-def _describe_body_seen(fact: BodySeen, log_text: LogFormatter) -> str:
+def _describe_body_seen(fact: ItemBodyTextSeen, log_text: LogFormatter) -> str:
     writer = "ecos" if fact.ours else "a person"
     return (
         f"{writer} wrote the body of {log_text.format_item(fact.item)}, {format_timestamp(fact.at)}"
@@ -75,7 +77,7 @@ def _describe_item_removed(fact: ItemRemoved, log_text: LogFormatter) -> str:
     return f"{log_text.format_item(fact.item)} is gone{destination}"
 
 
-def _describe_evidence_stated(fact: EvidenceStated, log_text: LogFormatter) -> str:
+def _describe_evidence_stated(fact: LinkEvidenceStated, log_text: LogFormatter) -> str:
     place = log_text.format_origin(fact.origin)
     if not fact.evidence:
         return f"{place} no longer states a link"
@@ -87,7 +89,7 @@ def _describe_evidence_stated(fact: EvidenceStated, log_text: LogFormatter) -> s
     return f"{place} by {format_provenance(fact.provenance)}{time_suffix} states {proofs}"
 
 
-def _describe_link_vouched(fact: LinkVouched, log_text: LogFormatter) -> str:
+def _describe_link_vouched(fact: LinkMentionConfirmed, log_text: LogFormatter) -> str:
     texts = f"as {len(fact.texts)} text(s) say it"
     return f"{format_provenance(fact.provenance)} confirmed, {texts}: {log_text.format_link(fact.link)}"
 
@@ -104,7 +106,7 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
     ),
     LogDescription(RepositoryObserved, _describe_repository_observed),
     LogDescription(
-        ReachChanged,
+        RepositoryAccessChanged,
         lambda fact, log_text: (
             f"the token {'reaches' if fact.reached else 'does not reach'} {log_text.format_repository(fact.repo)} now"
         ),
@@ -116,17 +118,18 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
         ),
     ),
     LogDescription(
-        CommandSubmitted,
+        DashboardCommandSubmitted,
         lambda form, log_text: (
             f"on the dashboard, {form.by.login} chose `{' '.join(form.words)}` for {log_text.format_item(form.item)}"
         ),
     ),
     LogDescription(
-        LookDue,
+        ItemPollDue,
         lambda due, log_text: f"ecos asks GitHub about {log_text.format_item(due.item)} again",
     ),
     LogDescription(
-        Imported, lambda fact, log_text: f"{log_text.format_repository(fact.repo)} is imported"
+        RepositoryImportCompleted,
+        lambda fact, log_text: f"{log_text.format_repository(fact.repo)} is imported",
     ),
     LogDescription(
         ItemObserved,
@@ -135,40 +138,41 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
         ),
     ),
     LogDescription(
-        HeadObserved,
+        PullHeadObserved,
         lambda fact, log_text: (
             f"the newest commit of {log_text.format_item(fact.item)} is {fact.commit[:7]}"
         ),
     ),
     LogDescription(CheckKept, lambda ended, _: f"check run {ended.run} on {ended.commit[:7]}"),
-    LogDescription(BodySeen, _describe_body_seen),
+    LogDescription(ItemBodyTextSeen, _describe_body_seen),
     LogDescription(ItemRemoved, _describe_item_removed),
-    LogDescription(EvidenceStated, _describe_evidence_stated),
+    LogDescription(LinkEvidenceStated, _describe_evidence_stated),
     LogDescription(
-        EntriesRead,
+        PlanEntriesParsed,
         lambda fact, log_text: (
             f"entries of work in the lists of {log_text.format_item(fact.item)}: {len(fact.entries)}"
         ),
     ),
     LogDescription(
-        LinkDeclared,
+        LinkAddedByCommand,
         lambda fact, log_text: (
             f"{format_provenance(fact.provenance)} linked: {log_text.format_link(fact.link)}"
         ),
     ),
     LogDescription(
-        LinkDeclined,
+        LinkDeclinedByCommand,
         lambda fact, log_text: (
             f"{format_provenance(fact.provenance)} unlinked: {log_text.format_link(fact.link)}"
         ),
     ),
-    LogDescription(LinkVouched, _describe_link_vouched),
+    LogDescription(LinkMentionConfirmed, _describe_link_vouched),
     LogDescription(
-        LinkRestored,
+        RetainedLinkDataRestored,
         lambda fact, log_text: f"both ends are known again: {log_text.format_link(fact.link)}",
     ),
     LogDescription(
-        CommandRan, lambda fact, log_text: f"the command was written {format_timestamp(fact.at)}"
+        CommandSetOrUndidSomething,
+        lambda fact, log_text: f"the command was written {format_timestamp(fact.at)}",
     ),
     LogDescription(
         CommandsHandled,
@@ -178,7 +182,7 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
             else f"mistakes in {log_text.format_origin(fact.origin)} corrected"
         ),
     ),
-    LogDescription(OperatorAnswered, lambda *_: "the terminal was answered"),
+    LogDescription(TerminalCommandAnswered, lambda *_: "the terminal was answered"),
     LogDescription(ReplyWithheld, _describe_reply_withheld),
 )
 """The registry that says how each type of fact, write result and feature inbound is put into words."""

@@ -10,35 +10,35 @@ from bot.orchestrator.why.descriptions import describe_record
 from bot.record.action import (
     Action,
 )
-from bot.record.detail import WriteDetail
+from bot.record.detail import WriteOutcomeDetail
 from bot.record.fact import Fact
 from bot.record.import_pages import PageListed
 from bot.record.inbound import (
-    CheckAsked,
+    BackgroundWorkFailed,
+    CheckRerunOrActionRequested,
+    CiRunEnded,
     CommentDeleted,
     CommentWritten,
+    CommitsPushed,
     FeatureInbound,
     ImportEnded,
     Inbound,
     InstallationChanged,
     ItemChange,
     ItemDeleted,
+    ItemRefreshSweepDue,
     ItemTransferred,
     ItemWritten,
     MergeGroupChanged,
-    OperatorSpoke,
-    Pushed,
     RelationChanged,
     RepositoryChanged,
     ReviewDismissed,
     Source,
-    SweepDue,
-    TextDue,
-    WorkFailed,
-    WorkflowRan,
+    TerminalCommandSubmitted,
+    TextRereadDue,
 )
 from bot.record.link import Origin
-from bot.record.observed import Observed
+from bot.record.observed import DecisionObservations
 from bot.state.keys import parse_item_key
 from bot.text.escape import quote_as_code
 from bot.vocabulary import UserId
@@ -101,17 +101,23 @@ class LogDescriber(LogFormatter):
                 repository_counts = f"{len(added)} repositories listed, {len(removed)} gone"
                 suspension = ", suspended" if inbound.suspended else ""
                 return f"{sender}: installation of {account.login} {change.value}{suspension}, {repository_counts}"
-            case ReviewDismissed() | CheckAsked() | MergeGroupChanged() | Pushed() | WorkflowRan():
+            case (
+                ReviewDismissed()
+                | CheckRerunOrActionRequested()
+                | MergeGroupChanged()
+                | CommitsPushed()
+                | CiRunEnded()
+            ):
                 return self._describe_code_event(inbound)
-            case OperatorSpoke(operator, words):
+            case TerminalCommandSubmitted(operator, words):
                 return f"{operator} typed on the terminal: {quote_as_code(' '.join(words))}"
-            case TextDue(_, origin):
+            case TextRereadDue(_, origin):
                 return f"{self.format_origin(origin)} may name an item that is known by now"
             case ImportEnded(repo):
                 return f"all that {self.format_repository(repo)} held was listed"
-            case SweepDue(items):
+            case ItemRefreshSweepDue(items):
                 return f"items to check again: {len(items)}"
-            case WorkFailed(reason, item):
+            case BackgroundWorkFailed(reason, item):
                 return f"{reason} at {self.format_item(item)}" if item else reason
             case FeatureInbound():
                 return describe_record(inbound, self)
@@ -119,22 +125,27 @@ class LogDescriber(LogFormatter):
                 assert_never(inbound)
 
     def _describe_code_event(
-        self, inbound: ReviewDismissed | CheckAsked | MergeGroupChanged | Pushed | WorkflowRan
+        self,
+        inbound: ReviewDismissed
+        | CheckRerunOrActionRequested
+        | MergeGroupChanged
+        | CommitsPushed
+        | CiRunEnded,
     ) -> str:
         """Describe an inbound about a review, a check, the merge queue, a push or a workflow run."""
         match inbound:
             case ReviewDismissed(source, item, review):
                 return f"{_get_sender_name(source)} dismissed {self.format_origin(Origin(item, review))}"
-            case CheckAsked(source, commit, button=button):
+            case CheckRerunOrActionRequested(source, commit, button=button):
                 verb_phrase = f"pressed {quote_as_code(button)} in" if button else "asked again for"
                 return f"{_get_sender_name(source)} {verb_phrase} a check of {commit[:7]}"
             case MergeGroupChanged(_, pull, commit, present=present):
                 verb = "tries out" if present else "no longer tries out"
                 return f"the merge queue {verb} {self.format_item(pull)} as {commit[:7]}"
-            case Pushed(source, files, numbers):
+            case CommitsPushed(source, files, numbers):
                 changed = files or [f"#{number}" for number in numbers] or ["a plan file"]
                 return f"{_get_sender_name(source)} pushed changes of {', '.join(changed)}"
-            case WorkflowRan(_, run, cancelled=cancelled):
+            case CiRunEnded(_, run, cancelled=cancelled):
                 name = f" {self.quote_text(run.name)}" if run.name else ""
                 if cancelled:
                     outcome = "was cancelled"
@@ -142,7 +153,9 @@ class LogDescriber(LogFormatter):
                     outcome = "failed" if run.failed else "passed"
                 return f"{run.kind}{name} {outcome} on {run.commit[:7]}"
 
-    def describe_observations(self, observed: Observed, inbound: Inbound | None) -> list[str]:
+    def describe_observations(
+        self, observed: DecisionObservations, inbound: Inbound | None
+    ) -> list[str]:
         """Return one line for each permission and item that GitHub was asked about, with GitHub's answer.
 
         The names of people are taken from ``inbound``.
@@ -165,7 +178,7 @@ class LogDescriber(LogFormatter):
     def describe_fact(self, fact: Fact) -> str:
         return describe_record(fact, self)
 
-    def describe_write_result(self, ended: WriteDetail) -> str:
+    def describe_write_result(self, ended: WriteOutcomeDetail) -> str:
         return describe_record(ended, self)
 
     def describe_action(self, action: Action) -> str:

@@ -11,7 +11,7 @@ from bot.orchestrator.say.log_text import format_timestamp
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.payload import Failed
-from bot.state.backlog import Backlog, BacklogKind, list_backlogs
+from bot.state.backlog import BacklogKind, InstallationBacklog, list_backlogs
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -58,7 +58,10 @@ def list_pending_work(
 
 
 def _explain_wait(
-    group: Backlog, state: State, history: HistoryReader, report: Mapping[str, Any] | None
+    group: InstallationBacklog,
+    state: State,
+    history: HistoryReader,
+    report: Mapping[str, Any] | None,
 ) -> str:
     """Return the reason why a group of pending work is waiting."""
     if group.what is BacklogKind.PARKED:
@@ -87,7 +90,9 @@ def _explain_wait(
     return IN_PROGRESS_REASON
 
 
-def _find_failure_reason(group: Backlog, state: State, history: HistoryReader) -> str | None:
+def _find_failure_reason(
+    group: InstallationBacklog, state: State, history: HistoryReader
+) -> str | None:
     """Return why the oldest postponed action of ``group`` failed according to the log, or None if there is none."""
     for action in map(ActionId, group.works):
         pending = state.outbox[action]

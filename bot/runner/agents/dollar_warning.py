@@ -1,9 +1,9 @@
 """Builds the warning that a limit in dollars cannot stop a profile's agent."""
 
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 
 
-def build_dollar_limit_warning(profile: Profile) -> str | None:
+def build_dollar_limit_warning(profile: AgentLaunchProfile) -> str | None:
     """Return the warning that a limit in dollars may not stop the agent of ``profile``, or None if such a
     limit works.
     """

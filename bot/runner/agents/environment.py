@@ -11,7 +11,7 @@ from bot.config.installation import IN_AGENT_RUN_VARIABLE
 from bot.config.variables import CREDENTIAL_NAME, is_credential
 from bot.errors import Misconfigured
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
-from bot.text.secrets import SecretScanner, extract_secrets
+from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 _CERTIFICATE_VARIABLES = (
     "SSL_CERT_FILE",
@@ -63,7 +63,7 @@ def select_named_variables(names: Iterable[str], environment: Mapping[str, str])
     credentials = SecretScanner(read_credentials(environment))
     selected = {name: environment[name] for name in names if name in environment}
     for name, value in selected.items():
-        if is_credential(name, value) or credentials.find_given_values(value):
+        if is_credential(name, value) or credentials.find_known_secret_values(value):
             raise Misconfigured(
                 f"{name} holds a credential for GitHub or ecos, which no agent gets: unset it, or remove it "
                 "from the profile's variables"
@@ -74,7 +74,7 @@ def select_named_variables(names: Iterable[str], environment: Mapping[str, str])
 def read_credentials(environment: Mapping[str, str]) -> list[str]:
     """Return the secrets that the environment variables of GitHub and ecos hold."""
     return [
-        *extract_secrets(
+        *extract_secrets_from_variables(
             {name: value for name, value in environment.items() if CREDENTIAL_NAME.fullmatch(name)}
         )
     ]

@@ -14,13 +14,13 @@ from bot.errors import Misconfigured
 from bot.runner.agents import environment
 from bot.runner.agents.profiles import (
     PLACEHOLDER_PATTERN,
+    AgentLaunchProfile,
     Command,
-    Profile,
     SharedPaths,
     is_relative_program,
 )
 from bot.system.places import find_command, find_unsafe_batch_argument
-from bot.text.secrets import SecretScanner, extract_secrets
+from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 _SANDBOX_SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
@@ -38,7 +38,7 @@ class ProgramNotInWorkspace(CannotStart):
 
 
 def gather_secrets(
-    profile: Profile, runner_environment: Mapping[str, str], tokens: Iterable[str]
+    profile: AgentLaunchProfile, runner_environment: Mapping[str, str], tokens: Iterable[str]
 ) -> SecretScanner:
     """Collect the secret values that must not leave this machine.
 
@@ -49,11 +49,13 @@ def gather_secrets(
         name: runner_environment[name] for name in profile.variables if name in runner_environment
     }
     secret_values = [*tokens, *environment.read_credentials(runner_environment)]
-    secret_values += extract_secrets(profile_variables)
-    secret_values += extract_secrets(profile.environment)
+    secret_values += extract_secrets_from_variables(profile_variables)
+    secret_values += extract_secrets_from_variables(profile.environment)
     for previous_word, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
         is_option_value = re.fullmatch(r"--[\w-]+", previous_word) and not word.startswith("-")
-        secret_values += extract_secrets({previous_word if is_option_value else "": word})
+        secret_values += extract_secrets_from_variables(
+            {previous_word if is_option_value else "": word}
+        )
     return SecretScanner(secret_values)
 
 
@@ -61,7 +63,7 @@ def gather_secrets(
 class LaunchJob:
     """Everything that is needed to start the programs of one attempt at an issue: agent, set-up and tests."""
 
-    profile: Profile
+    profile: AgentLaunchProfile
     repository: str
     workspace: Path
     clone: Path
@@ -85,7 +87,7 @@ class LaunchJob:
     @property
     def secrets(self) -> SecretScanner:
         """The secret values that must be masked in the output of this job."""
-        tokens = (*self.tokens, *extract_secrets(self.variables))
+        tokens = (*self.tokens, *extract_secrets_from_variables(self.variables))
         return gather_secrets(self.profile, self.environment, tokens)
 
     @property

@@ -72,7 +72,7 @@ class SharedPaths:
 
 
 @dataclass(frozen=True)
-class Profile:
+class AgentLaunchProfile:
     """The settings with which a runner starts one kind of agent. docs/profiles.md explains the fields."""
 
     name: str
@@ -164,7 +164,9 @@ def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
     return next(filter(Path.exists, candidates), candidates[0])
 
 
-def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, Profile]:
+def load_profiles(
+    file: Path | None, environment: Mapping[str, str]
+) -> dict[str, AgentLaunchProfile]:
     """Load the shipped profiles and those of ``file``, which defaults to the user's file. Raises Misconfigured."""
     profiles = _read_profiles_file(_SHIPPED_PROFILES_FILE, {})
     if (
@@ -200,7 +202,9 @@ def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
     return [profile.name for profile in profiles if not profile.is_shipped]
 
 
-def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> Profile:
+def load_profile(
+    name: str, file: Path | None, environment: Mapping[str, str]
+) -> AgentLaunchProfile:
     """Load the profile called ``name``. Raises Misconfigured if there is none, or if a file has a mistake."""
     profiles = load_profiles(file, environment)
     if name not in profiles:
@@ -214,7 +218,9 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
     return profiles[name]
 
 
-def _read_profiles_file(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
+def _read_profiles_file(
+    file: Path, shipped: Mapping[str, AgentLaunchProfile]
+) -> dict[str, AgentLaunchProfile]:
     """Return the ``shipped`` profiles together with those of ``file``. All mistakes in the file are raised at once."""
     profiles = dict(shipped)
     mistakes = list[ConfigMistake]()
@@ -237,8 +243,11 @@ def _collect_mistake(mistakes: list[ConfigMistake]) -> Iterator[None]:
 
 
 def _parse_profile(
-    name: str, entry: Entry, earlier_profiles: Mapping[str, Profile], mistakes: list[ConfigMistake]
-) -> Profile:
+    name: str,
+    entry: Entry,
+    earlier_profiles: Mapping[str, AgentLaunchProfile],
+    mistakes: list[ConfigMistake],
+) -> AgentLaunchProfile:
     """Parse one profile, on top of the earlier profile that it extends or whose name it has.
 
     A mistake in a single key is appended to ``mistakes``. A mistake in the profile as a whole is raised.
@@ -257,7 +266,7 @@ def _parse_profile(
     parent_name = (
         settings.pop("extends").parse_choice(earlier_profiles) if "extends" in settings else name
     )
-    profile = replace(earlier_profiles.get(parent_name, Profile(name)), name=name)
+    profile = replace(earlier_profiles.get(parent_name, AgentLaunchProfile(name)), name=name)
     for key, value in settings.items():
         with _collect_mistake(mistakes):
             parsed_value = _PARSERS_BY_KEY[

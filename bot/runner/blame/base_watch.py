@@ -10,7 +10,7 @@ from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import Profile
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.blame.base import run_checks_on_base
 from bot.runner.git.base_copy import BaseCommit
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
@@ -28,7 +28,7 @@ class _WatchedBase:
 
     base: BaseCommit
     """The base as it was when it last failed."""
-    profile: Profile
+    profile: AgentLaunchProfile
     """The profile with which the base failed."""
     faults: int = 0
     """The bot's count of the repository's faults at the last try, so that each wait that ends leads to one try."""
@@ -54,10 +54,10 @@ class BaseBranchWatcher:
     def is_busy(self) -> bool:
         return self._lock.locked()
 
-    def change_profile(self, profile: Profile) -> None:
+    def change_profile(self, profile: AgentLaunchProfile) -> None:
         self._parts = replace(self._parts, profile=profile)
 
-    def note_failure(self, base: BaseCommit, profile: Profile) -> None:
+    def note_failure(self, base: BaseCommit, profile: AgentLaunchProfile) -> None:
         """Remember that an attempt has just seen ``base`` fail."""
         self._watched_bases[base.repository] = _WatchedBase(base, profile)
 

@@ -8,8 +8,8 @@ the issue.
 from dataclasses import replace
 from functools import partial
 
-from bot.features.runs.arguments import Job
-from bot.record.clients import AttemptEnding
+from bot.features.runs.arguments import RunnerJob
+from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
@@ -35,7 +35,7 @@ class FailureJudge:
     """
 
     def __init__(
-        self, parts: RunnerParts, job: Job, trial_progress: supervise.ProgramProgress
+        self, parts: RunnerParts, job: RunnerJob, trial_progress: supervise.ProgramProgress
     ) -> None:
         self._parts = parts
         self._job = job
@@ -68,7 +68,7 @@ class FailureJudge:
         if not tokens:
             return None
         detail = f"{ending.detail}, and does no better on a trivial task, so this does not count"
-        return AttemptResult(AttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
+        return AttemptResult(AgentAttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
     def _may_run_trial(self, job: launch.LaunchJob) -> bool:
         """Return whether ``job`` has time and money left for a trial, and this is not the day's last attempt."""
@@ -91,7 +91,9 @@ class FailureJudge:
             return None
         if workspace.commit == workspace.base_commit and not self._job.joint:  # It ran on the base.
             detail = f"{ending.detail} on {workspace.base}, so this does not count"
-            return AttemptResult(AttemptEnding.SETUP_FAILED, detail, base=self._get_base(workspace))
+            return AttemptResult(
+                AgentAttemptEnding.SETUP_FAILED, detail, base=self._get_base(workspace)
+            )
         return await self._compare_with_base(workspace, ending, with_tests=False)
 
     async def judge_tests(
@@ -123,7 +125,7 @@ class FailureJudge:
                 add_to_log(job.log, f"=== {base.branch} fails too, but in another way")
                 return None
         detail = f"{ending.detail}, as it does on {base.branch} without the agent's changes, so this does not count"
-        return AttemptResult(AttemptEnding(base_failure.stage), detail, base=base)
+        return AttemptResult(AgentAttemptEnding(base_failure.stage), detail, base=base)
 
     def _get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(

@@ -31,7 +31,7 @@ class SigningFailed(UserMistake):
     """The user's git configuration asks for signed commits, and signing failed or needs a person's input."""
 
 
-class CommitAuthor:
+class UserCommitMaker:
     """Makes commits in the user's name in ``clone``, which is a copy of the repository at ``url``."""
 
     def __init__(self, git: Git, clone: Path, url: str) -> None:

@@ -5,12 +5,12 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 
-from bot.runner.git.author import CommitAuthor
+from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.work_folder import Copy, WorkFolder
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.pulls import RemoteRepository
 from bot.system.files import remove_tree
 
@@ -29,7 +29,7 @@ class BaseCommit:
 
 @asynccontextmanager
 async def check_out_base(
-    workspaces: Workspaces, base: BaseCommit, copies: Sequence[Copy]
+    workspaces: WorkspaceStore, base: BaseCommit, copies: Sequence[Copy]
 ) -> AsyncIterator[WorkFolder]:
     """Check out ``base`` with the sibling ``copies`` beside it, and yield the folder that holds them.
 
@@ -42,7 +42,7 @@ async def check_out_base(
     async with workspaces.git.hold_lock(clone.folder / "base.lock") as git:
         await asyncio.to_thread(remove_tree, clone.folder / "base")  # left by an older ecos
         await room.sync_copies(git, copies)
-        settings = await CommitAuthor(workspaces.git, clone.path, url).read_workspace_settings()
+        settings = await UserCommitMaker(workspaces.git, clone.path, url).read_workspace_settings()
         tree = WorkingTree(room.tree, base.branch, git, PublishRules())
         tree.sanitize_git_folder(clone.path, url, settings)
         await tree.check_out(base.commit, clean=True)

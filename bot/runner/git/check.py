@@ -9,7 +9,11 @@ from fnmatch import fnmatchcase
 
 from bot.runner.git.diff import FileChange, read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, sanitize_message
-from bot.text.credential_files import is_credential_file_name, is_example_file_name, is_key_file
+from bot.text.credential_files import (
+    is_credential_file_name,
+    is_example_file_name,
+    starts_with_private_key_header,
+)
 from bot.text.secrets import SecretScanner
 
 MEBIBYTE = 2**20
@@ -158,14 +162,16 @@ def _check_contents(
         text = _decode_content(contents[versions[0].new_id])
         earlier_texts = [_decode_content(contents.get(change.old_id, b"")) for change in versions]
         find_secrets = (
-            rules.secrets.find_given_values if rules.is_allowed(path) else rules.secrets.find
+            rules.secrets.find_known_secret_values if rules.is_allowed(path) else rules.secrets.find
         )
         secrets = find_secrets(text)
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
         if secrets and secrets.difference(*map(find_secrets, earlier_texts)):
             findings[path] = PathProblem.SECRET
         elif (
-            is_key_file(text) and not any(earlier_texts) and not _is_example_or_allowed(path, rules)
+            starts_with_private_key_header(text)
+            and not any(earlier_texts)
+            and not _is_example_or_allowed(path, rules)
         ):
             findings[path] = PathProblem.PRIVATE_FILE
         elif marker_count and all(

@@ -79,7 +79,7 @@ class PushRejected(GitFailed):
         return " ".join(words)[:_MAX_REASON_CHARACTERS]
 
 
-class Clone:
+class BareClone:
     """The runner's bare clone of one repository, which fetches from GitHub and pushes to it.
 
     A method with a ``git`` argument needs a ``git`` that holds the lock of the issue whose branch it changes.

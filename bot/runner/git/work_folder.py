@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from bot.runner.git.clone import Clone
+from bot.runner.git.clone import BareClone
 from bot.runner.git.program import NULL_DEVICE, Git, split_nul_separated
 from bot.system.files import is_link, remove_file, remove_tree
 
@@ -35,7 +35,7 @@ class Copy:
     """A copy of another repository to put beside a working tree: the files of ``commit`` in the folder ``name``."""
 
     name: str
-    clone: Clone
+    clone: BareClone
     """The runner's clone that has ``commit``."""
     commit: str
 
@@ -63,7 +63,7 @@ def _stamp_files(folder: Path, paths: Iterable[str]) -> FileStamps:
     return stamps
 
 
-def _read_stamps(file: Path) -> FileStamps | None:
+def _load_saved_file_stamps(file: Path) -> FileStamps | None:
     """Read the stamps that were saved in ``file``. Return ``None`` if it is missing or was not written to its end."""
     with suppress(FileNotFoundError, ValueError):
         return dict(json.loads(file.read_bytes()))
@@ -77,7 +77,7 @@ class WorkFolder:
     and OSError.
     """
 
-    def __init__(self, clone: Clone, key: int | str) -> None:
+    def __init__(self, clone: BareClone, key: int | str) -> None:
         self.path = clone.folder / f"w{key}"
         self.tree = self.path / WORKING_TREE_NAME
         self._indexes_folder = self.path.with_suffix(".indexes")
@@ -148,7 +148,7 @@ class WorkFolder:
 
         If any of the built files was changed, they are all removed too. Return whether the built files stay.
         """
-        built_stamps = _read_stamps(self._get_index_path(copy).with_suffix(".built"))
+        built_stamps = _load_saved_file_stamps(self._get_index_path(copy).with_suffix(".built"))
         current_stamps = await self._stamp_untracked(git, copy) if built_stamps else {}
         is_intact = built_stamps is not None and built_stamps.items() <= current_stamps.items()
         if built_stamps and is_intact:

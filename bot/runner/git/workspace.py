@@ -14,7 +14,7 @@ from pathlib import Path
 
 from bot.errors import Outage
 from bot.runner.git import rebasing
-from bot.runner.git.author import CommitAuthor
+from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import (
     check_not_rejected,
     choose_branch,
@@ -23,7 +23,7 @@ from bot.runner.git.branches import (
 )
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings
-from bot.runner.git.clone import ORIGIN_REF_PREFIX, Clone, PushRejected
+from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
 from bot.runner.git.litter import find_source_files
@@ -55,7 +55,7 @@ class Workspace:
 
     def __init__(
         self,
-        clone: Clone,
+        clone: BareClone,
         pulls: PullRequestClient,
         record: WorkspaceRecord,
         rules: PublishRules,
@@ -70,7 +70,7 @@ class Workspace:
         self._wanted_branch = record.joint_branch or record.branch
         self._joint_branch = record.joint_branch
         self._clone = clone
-        self._author = CommitAuthor(self._git, self._clone.path, record.remote.clone_url)
+        self._author = UserCommitMaker(self._git, self._clone.path, record.remote.clone_url)
         self._untracked_before_set_up = set[str]()
         self.ref = record.ref
         self.base = record.remote.default_branch

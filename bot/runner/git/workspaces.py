@@ -9,7 +9,7 @@ from bot.runner.git.branches import (
     check_branch_name,
 )
 from bot.runner.git.check import PublishRules
-from bot.runner.git.clone import Clone
+from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.workspace import Workspace
@@ -17,7 +17,7 @@ from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.vocabulary import IssueRef
 
 
-class Workspaces:
+class WorkspaceStore:
     """The workspaces and clones that are stored in ``folder``. Several slots and several runners may share it."""
 
     def __init__(
@@ -26,7 +26,7 @@ class Workspaces:
         self._folder = folder.resolve()
         self.pulls = pulls
         self.git = Git.from_user_environment(environment)
-        self._clones: dict[int, Clone] = {}
+        self._clones: dict[int, BareClone] = {}
 
     async def open_for_issue(
         self,
@@ -64,8 +64,8 @@ class Workspaces:
         clone = self.get_clone(record.remote)
         return Workspace(clone, self.pulls, record, rules, is_repair=is_repair)
 
-    def get_clone(self, remote: RemoteRepository) -> Clone:
+    def get_clone(self, remote: RemoteRepository) -> BareClone:
         if remote.id not in self._clones:
             folder = self._folder / str(remote.id)
-            self._clones[remote.id] = Clone(folder, self.git, self.pulls.token)
+            self._clones[remote.id] = BareClone(folder, self.git, self.pulls.token)
         return self._clones[remote.id]

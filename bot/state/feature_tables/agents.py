@@ -1,7 +1,7 @@
 """The tables of registered agents, with lookups that combine the policy's agents and those added on the terminal."""
 
 from bot.frozen import dataclass
-from bot.record.policy import Agent, Profile
+from bot.record.policy import Agent, WorkerSkillProfile
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -9,7 +9,7 @@ from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)
-class Consent:
+class AgentConsent:
     """The record that ``user`` lets ``agent`` act in their name.
 
     It does not cover another definition of an agent with the same name.
@@ -20,8 +20,8 @@ class Consent:
 
 
 AGENTS = FeatureTable("agents", str, Agent, whole=True)
-CONSENTS = FeatureTable("consents", str, Consent, whole=True)
-PROFILES = FeatureTable("profiles", str, Profile, whole=True)
+CONSENTS = FeatureTable("consents", str, AgentConsent, whole=True)
+PROFILES = FeatureTable("profiles", str, WorkerSkillProfile, whole=True)
 """The profiles that were set on the terminal. They override those of the policy."""
 
 
@@ -37,12 +37,12 @@ def list_all_agents(state: State) -> list[Agent]:
     return [agents_by_name[name] for name in sorted(agents_by_name)]
 
 
-def get_configured_profiles(state: State) -> dict[str, Profile]:
+def get_configured_profiles(state: State) -> dict[str, WorkerSkillProfile]:
     """Return the profiles that were set in the policy or on the terminal, by name."""
     return {**{profile.name: profile for profile in state.policy.profiles}, **PROFILES.of(state)}
 
 
-def build_roster(state: State) -> dict[str, Profile]:
+def build_roster(state: State) -> dict[str, WorkerSkillProfile]:
     """Return the profiles of all agents, and of the people who have one, by name.
 
     An agent without a configured profile gets the default one.
@@ -50,7 +50,7 @@ def build_roster(state: State) -> dict[str, Profile]:
     configured = get_configured_profiles(state)
     people = sorted(name for name in configured if name.startswith("@"))
     names = (*(agent.name for agent in list_all_agents(state)), *people)
-    return {name: configured.get(name, Profile(name)) for name in names}
+    return {name: configured.get(name, WorkerSkillProfile(name)) for name in names}
 
 
 def find_agent_by_bot_login(login: str, state: State) -> Agent | None:

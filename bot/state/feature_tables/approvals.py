@@ -39,7 +39,7 @@ class DescriptionEdit:
 
 
 @dataclass(frozen=True, slots=True)
-class Approval:
+class AgentWorkApproval:
     """A person's approval of an item's title and body for agents to work on."""
 
     by: Actor
@@ -55,7 +55,7 @@ class TextApproved(Fact):
     """The fact that somebody approved the title and body of ``item`` for agents."""
 
     item: IssueId
-    approval: Approval
+    approval: AgentWorkApproval
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +72,7 @@ class BotEdit:
 
 EDITS = FeatureTable("edits", IssueId, tuple[DescriptionEdit, ...])
 """For each item, its last edit, and the edits within ``MIN_TIME_FROM_EDIT_TO_APPROVAL`` before that one."""
-APPROVALS = FeatureTable("approvals", IssueId, Approval)
+APPROVALS = FeatureTable("approvals", IssueId, AgentWorkApproval)
 """The approval of each item. It does not move with a transfer, since the new repository has other maintainers."""
 BOT_EDITS = FeatureTable(
     "bot_edits",
@@ -103,7 +103,7 @@ def record_description_edit(
         APPROVALS.drop(branch, item, index)
 
 
-def find_current_approval(item: IssueId, state: State) -> Approval | None:
+def find_current_approval(item: IssueId, state: State) -> AgentWorkApproval | None:
     """Return the approval of the item's title and body as they are now, or None if there is none."""
     approval = APPROVALS.of(state).get(item)
     is_valid = approval is not None and (

@@ -6,7 +6,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.model import State
@@ -66,7 +66,7 @@ class AgentAttempt:
     began: Instant
     repairs: tuple[str, ...] = ()
     """The flaws that the attempt is to repair. If there are any, the attempt is a repair turn."""
-    ending: AttemptEnding | None = None
+    ending: AgentAttemptEnding | None = None
     """How the attempt ended, or None while it runs. ``time`` and ``cost`` are set together with it."""
     ended: Instant | None = None
     time: int = 0
@@ -115,7 +115,7 @@ class Run:
 
 
 @dataclass(frozen=True, slots=True)
-class Booking:
+class AttemptBooking:
     """A running attempt as it is booked on its profile's account, with its usage so far and its allowance."""
 
     item: IssueId
@@ -166,7 +166,7 @@ class ProfilePause:
     worked.
     """
 
-    cause: AttemptEnding | None = None
+    cause: AgentAttemptEnding | None = None
     """One of ``PROFILE_FAULTS``, or ``None`` if a person asked for the pause."""
     until: Instant | None = None
     faults: int = 0
@@ -185,7 +185,7 @@ class RunnerBackoff:
     runner: str
     repo: RepoId | None
     """The repository in which the runner starts nothing, or None for all repositories."""
-    cause: AttemptEnding
+    cause: AgentAttemptEnding
     faults: int
     """How many faults the runner's machine had in a row."""
     until: Instant
@@ -199,7 +199,7 @@ class RunnerBackoff:
         A backoff for a failing base branch does not expire, since that base would waste an agent. At
         ``until`` the runner tests the base without an agent instead, and reports the result.
         """
-        return self.cause is AttemptEnding.BASE_FAILED or now < self.until
+        return self.cause is AgentAttemptEnding.BASE_FAILED or now < self.until
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,7 +218,7 @@ class ProfileAccount:
 
     It is stored apart from the issues, so that deleting an issue resets nothing.
     """
-    running: tuple[Booking, ...] = ()
+    running: tuple[AttemptBooking, ...] = ()
     backoffs: tuple[RunnerBackoff, ...] = ()
     opened: int = 0
     """How many pull requests the profile has ever opened."""
@@ -287,7 +287,7 @@ def get_profile_account(profile: str, state: State) -> ProfileAccount:
     return PROFILE_ACCOUNTS.of(state).get(profile, ProfileAccount())
 
 
-def find_booking(profile: str, token: Index, state: State) -> Booking | None:
+def find_booking(profile: str, token: Index, state: State) -> AttemptBooking | None:
     """Return the booking of the running attempt of ``profile`` with the claim ``token``, or None if there is none."""
     running = get_profile_account(profile, state).running
     return next((booking for booking in running if booking.token == token), None)

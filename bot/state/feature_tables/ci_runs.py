@@ -16,7 +16,7 @@ branch, and recent runs on other commits, since the webhook about their pull req
 """
 
 
-class Blame(Enum):
+class CheckFailureCause(Enum):
     """The possible causes of a failed check of a pull request."""
 
     WORK = auto()
@@ -82,23 +82,27 @@ def needs_person_to_rerun(run: RunSnapshot) -> bool:
     return run.rerun_refused or run.kind is not RunKind.WORKFLOW
 
 
-def blame_failure(run: RunSnapshot) -> Blame:
+def blame_failure(run: RunSnapshot) -> CheckFailureCause:
     """Return what caused the failed CI ``run`` of a pull request to fail. No other code decides that."""
     if not run.started:
-        return Blame.NOT_STARTED
+        return CheckFailureCause.NOT_STARTED
     if run.basis == FOREVER:
-        return Blame.DEPENDENCY_UNMERGED
+        return CheckFailureCause.DEPENDENCY_UNMERGED
     if run.basis and (run.began or run.at) <= run.basis:
-        return Blame.DEPENDENCY_MERGED
+        return CheckFailureCause.DEPENDENCY_MERGED
     failure = run.base_failure
     fix = run.base_fix
     if failure is None:
-        return Blame.WORK
+        return CheckFailureCause.WORK
     if fix is None:
-        return Blame.BASE_FAILS
+        return CheckFailureCause.BASE_FAILS
     ended_before_fix = run.at <= fix.at
     if fix.commit == failure.commit:
-        return Blame.BASE_PASSED if ended_before_fix else Blame.WORK
+        return CheckFailureCause.BASE_PASSED if ended_before_fix else CheckFailureCause.WORK
     # Ids grow with the start of a run. Each attempt of a run tests the base as it was at that start.
     began_before_fix = run.id < fix.id
-    return Blame.BASE_FIXED if began_before_fix or run.at < fix.at else Blame.WORK
+    return (
+        CheckFailureCause.BASE_FIXED
+        if began_before_fix or run.at < fix.at
+        else CheckFailureCause.WORK
+    )

@@ -34,7 +34,7 @@ CLOSED_BY_MERGE_WINDOW = Duration(60_000)
 
 
 @dataclass(frozen=True, slots=True)
-class Holder:
+class ClaimHolder:
     """The agent or person who can hold a claim on an issue.
 
     ``str`` gives the agent's name, or ``@login`` for a person.
@@ -59,11 +59,11 @@ class Holder:
         """The name of the holder's inbox, as used in ``Change.inbox``."""
         return f"{self}/{self.instance}" if self.instance else str(self)
 
-    def is_same(self, other: "Holder") -> bool:
+    def is_same(self, other: "ClaimHolder") -> bool:
         """Return whether both holders are the same person, or the same instance of the same agent."""
         return self.is_same_agent_or_person(other) and self.instance == other.instance
 
-    def is_same_agent_or_person(self, other: "Holder") -> bool:
+    def is_same_agent_or_person(self, other: "ClaimHolder") -> bool:
         """Return whether both holders are the same person, or any instances of the same agent."""
         return (self.agent, self.user) == (other.agent, other.user)
 
@@ -78,7 +78,7 @@ class Holder:
         return not self.login or self.has_login(author.login) or (author.bot and bool(self.agent))
 
 
-TERMINAL_HOLDER = Holder("terminal")
+TERMINAL_HOLDER = ClaimHolder("terminal")
 
 
 class ClaimStage(StrEnum):
@@ -101,7 +101,7 @@ class ClaimStage(StrEnum):
 class Claim:
     """The right of one person or agent to work on an issue. It expires if its holder shows no sign of life."""
 
-    holder: Holder
+    holder: ClaimHolder
     token: Index
     """The index of the log entry that made the claim."""
     lasting: Duration
@@ -178,7 +178,7 @@ CLAIM_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, EXPIRED_C
 
 
 @dataclass(frozen=True, slots=True)
-class Taken:
+class TakenReason:
     """The reason why nobody else should start on an issue: who has it, and how far they have got."""
 
     stage: ClaimStage
@@ -187,7 +187,7 @@ class Taken:
     pull: IssueId | None = None
 
 
-def find_taken_reason(item: IssueId, state: State) -> Taken | None:
+def find_taken_reason(item: IssueId, state: State) -> TakenReason | None:
     """Return why ``item`` is taken, such as by a claim, an assignee or a pull request, or None if it is free.
 
     The answer is the same for every viewer who may see the item.
@@ -203,18 +203,18 @@ def find_taken_reason(item: IssueId, state: State) -> Taken | None:
     pull = find_closing_pull(item, state)
     if pull is not None:
         stage = ClaimStage.IN_REVIEW if pull.is_open_pull else ClaimStage.MERGED
-        return Taken(stage, holder_name or f"@{pull.author.login}", pull.id)
+        return TakenReason(stage, holder_name or f"@{pull.author.login}", pull.id)
     if joined_pull := find_joined_pull(item, state):  # ecos may not have read that on GitHub yet.
         is_merged = has_state(joined_pull, ItemState.MERGED, state)
-        return Taken(ClaimStage.MERGED if is_merged else ClaimStage.IN_REVIEW, holder_name)
+        return TakenReason(ClaimStage.MERGED if is_merged else ClaimStage.IN_REVIEW, holder_name)
     if claim is not None:
-        return Taken(
+        return TakenReason(
             ClaimStage.DONE if claim.stage is ClaimStage.DONE else ClaimStage.CLAIMED, holder_name
         )
     if assignees:
-        return Taken(ClaimStage.ASSIGNED, holder_name)
+        return TakenReason(ClaimStage.ASSIGNED, holder_name)
     return (
-        Taken(ClaimStage.STUCK)
+        TakenReason(ClaimStage.STUCK)
         if EXPIRED_CLAIM_COUNTS.of(state).get(item, 0) >= MAX_EXPIRED_CLAIMS
         else None
     )

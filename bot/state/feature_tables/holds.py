@@ -3,7 +3,7 @@
 from typing import Any
 
 from bot.frozen import dataclass, replace
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import HOUR, CommentId, Instant, IssueId, TextId
@@ -22,10 +22,10 @@ class QuestionAnswer:
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class AgentQuestion:
     """A question that an agent asked about an issue. The issue is on hold until a person answers."""
 
-    by: Holder
+    by: ClaimHolder
     at: Instant
     text: TextId
     not_planned: bool = False
@@ -40,8 +40,8 @@ class Question:
 
 
 def _merge_questions_after_transfer(
-    old: tuple[Question, ...], new: tuple[Question, ...] | None
-) -> tuple[Question, ...]:
+    old: tuple[AgentQuestion, ...], new: tuple[AgentQuestion, ...] | None
+) -> tuple[AgentQuestion, ...]:
     """Return the questions of a transferred issue, followed by those of the new issue.
 
     The old questions lose their comment ids, since comments get new ids in a transfer.
@@ -50,7 +50,7 @@ def _merge_questions_after_transfer(
 
 
 QUESTIONS = FeatureTable(
-    "questions", IssueId, tuple[Question, ...], carried=_merge_questions_after_transfer
+    "questions", IssueId, tuple[AgentQuestion, ...], carried=_merge_questions_after_transfer
 )
 """For each issue, its questions, oldest first. Only the last one can be open."""
 RELEASES = FeatureTable("releases", IssueId, tuple[Instant, ...], carried=prefer_new_item_row)
@@ -61,7 +61,7 @@ The times are recorded only if the policy sets ``max_releases``.
 HOLD_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (QUESTIONS, RELEASES)
 
 
-def find_unsettled_question(item: IssueId, state: State) -> Question | None:
+def find_unsettled_question(item: IssueId, state: State) -> AgentQuestion | None:
     """Return the question at ``item`` that is open, or whose answer nobody has acted on yet, or None if there
     is none.
     """
@@ -69,14 +69,14 @@ def find_unsettled_question(item: IssueId, state: State) -> Question | None:
     return questions[-1] if questions and not questions[-1].settled else None
 
 
-def find_open_question(item: IssueId, state: State) -> Question | None:
+def find_open_question(item: IssueId, state: State) -> AgentQuestion | None:
     """Return the question at ``item`` that still waits for an answer, or None if there is none."""
     question = find_unsettled_question(item, state)
     return question if question and question.answer is None else None
 
 
 def find_newly_answered_issues(
-    asker: Holder, state: State, now: Instant
+    asker: ClaimHolder, state: State, now: Instant
 ) -> tuple[set[IssueId], set[IssueId]]:
     """Return the issues whose question has an answer that nobody has acted on, as two sets.
 

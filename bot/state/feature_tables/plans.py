@@ -6,7 +6,7 @@ Features register these tables.
 from functools import partial
 
 from bot.frozen import dataclass, replace
-from bot.record.fact import EntriesRead, PlanEntry, PlanOrdering
+from bot.record.fact import PlanEntriesParsed, PlanEntry, PlanOrdering
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.state.model import State
@@ -124,14 +124,14 @@ DIGEST_DUE_TIMES = FeatureTable("digests", IssueId, Instant, carried=prefer_new_
 """For each thread that gets a periodic digest, when the next digest is due."""
 
 
-def convert_to_plan_entries(fact: EntriesRead) -> PlanEntries | None:
+def convert_to_plan_entries(fact: PlanEntriesParsed) -> PlanEntries | None:
     """Convert ``fact`` to its row of ``PLAN_ENTRIES``, or return None if the description lists nothing."""
     if fact.text is None or not (fact.entries or fact.criteria or fact.order):
         return None
     return PlanEntries(fact.text, fact.entries, fact.criteria, fact.order, fact.by_bot)
 
 
-def store_plan_entries(branch: State, fact: EntriesRead, index: Index) -> None:
+def store_plan_entries(branch: State, fact: PlanEntriesParsed, index: Index) -> None:
     """Store the entries that were read from an item's description, or remove its row if it lists nothing."""
     if (entries := convert_to_plan_entries(fact)) is not None:
         PLAN_ENTRIES.put(branch, fact.item, entries, index)

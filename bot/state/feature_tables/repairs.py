@@ -10,10 +10,10 @@ from typing import NamedTuple
 from bot.frozen import dataclass
 from bot.record.text import Span
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.ci_runs import Blame, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    Holder,
+    ClaimHolder,
     find_closing_items,
     list_issues_closed_by,
 )
@@ -30,7 +30,7 @@ MAX_FAILED_REPAIRS = 3
 """After this many failed repairs, a pull request waits until a person asks for another repair."""
 
 
-class Flaw(StrEnum):
+class RepairReason(StrEnum):
     """The kinds of problem for which a pull request needs repair."""
 
     FAILED = "checks-failed"
@@ -48,7 +48,7 @@ class RepairCause(NamedTuple):
 
     key: str
     """The identifier of the cause. It stays the same for a check that fails again on the same commit."""
-    flaw: Flaw
+    flaw: RepairReason
     at: Instant
 
 
@@ -56,7 +56,7 @@ class RepairCause(NamedTuple):
 class RepairInstruction:
     """The words that somebody wrote after ``/ecos repair``, if they were written elsewhere than on the pull request."""
 
-    by: Holder
+    by: ClaimHolder
     words: Span
 
 
@@ -78,13 +78,17 @@ class Request:
     by_agent: bool = False
 
     @property
-    def flaw(self) -> Flaw:
+    def flaw(self) -> RepairReason:
         """The kind of problem that the request is about."""
         if self.reviewer is not None:
-            return Flaw.CHANGES
-        if self.key.startswith(Flaw.DEPENDENCY_CHANGED):
-            return Flaw.DEPENDENCY_CHANGED
-        return Flaw.CONFLICTS if self.key.startswith(Flaw.CONFLICTS) else Flaw.ASKED
+            return RepairReason.CHANGES
+        if self.key.startswith(RepairReason.DEPENDENCY_CHANGED):
+            return RepairReason.DEPENDENCY_CHANGED
+        return (
+            RepairReason.CONFLICTS
+            if self.key.startswith(RepairReason.CONFLICTS)
+            else RepairReason.ASKED
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,11 +152,15 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     for run in failed_ci_runs:
         blame = blame_failure(run)
         check_key = f"{run.workflow}:{run.commit}"
-        if blame is Blame.WORK:
-            repairable.append(RepairCause(f"run:{check_key}", Flaw.FAILED, run.at))
-        elif blame is Blame.BASE_FIXED and run.base_fix:
+        if blame is CheckFailureCause.WORK:
+            repairable.append(RepairCause(f"run:{check_key}", RepairReason.FAILED, run.at))
+        elif blame is CheckFailureCause.BASE_FIXED and run.base_fix:
             repairable.append(
-                RepairCause(f"{Flaw.BASE_FIXED}:{check_key}", Flaw.BASE_FIXED, run.base_fix.at)
+                RepairCause(
+                    f"{RepairReason.BASE_FIXED}:{check_key}",
+                    RepairReason.BASE_FIXED,
+                    run.base_fix.at,
+                )
             )
     return repairable
 
@@ -187,12 +195,12 @@ def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
         for request in requests
         if not request.heads
         or head in request.heads
-        or (is_joint and request.flaw is not Flaw.CONFLICTS)
+        or (is_joint and request.flaw is not RepairReason.CONFLICTS)
     ]
 
 
 def list_flaw_names(pull: IssueId, state: State) -> list[str]:
-    """List the distinct kinds of problem for which ``pull`` needs repair, as values of ``Flaw``."""
+    """List the distinct kinds of problem for which ``pull`` needs repair, as values of ``RepairReason``."""
     return [*dict.fromkeys(cause.flaw.value for cause in list_repair_causes(pull, state))]
 
 

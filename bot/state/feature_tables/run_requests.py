@@ -8,10 +8,10 @@ from bot.state.feature_tables.approvals import has_label
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Instant, IssueId
 
-_get_cached_label_digest = lru_cache(maxsize=1)(hash_label)
+_get_cached_label_digest = lru_cache(maxsize=1)(hash_label_as_skill)
 
 
 @dataclass(frozen=True, slots=True)

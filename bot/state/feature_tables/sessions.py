@@ -7,9 +7,16 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 
 from bot.frozen import dataclass, replace
-from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
+from bot.record.session import (
+    TASK_KINDS,
+    Note,
+    NoteConsistencyStrategy,
+    NoteKind,
+    SessionId,
+    YjsRangeErasure,
+)
 from bot.record.text import Span
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
@@ -59,7 +66,7 @@ class LoggedNote:
 
 
 @dataclass(frozen=True, slots=True)
-class Participant:
+class SessionParticipant:
     """An agent or person who takes part in a session."""
 
     name: str
@@ -77,24 +84,24 @@ class RestoreSource:
 
 
 @dataclass(frozen=True, slots=True)
-class Session:
+class SessionRecord:
     """What the log records about one session of shared notes on an issue."""
 
     item: IssueId
-    strategy: Strategy
+    strategy: NoteConsistencyStrategy
     replicas: int
     """The minimum number of copies that was asked for."""
     index: Index
     """The index of the log entry that opened the session."""
     opened: Instant
-    participants: tuple[Participant, ...] = ()
+    participants: tuple[SessionParticipant, ...] = ()
     logged: tuple[LoggedNote, ...] = ()
     """The notes that are stored in the log. Notes are only ever appended."""
-    erasures: tuple[Erasure, ...] = ()
+    erasures: tuple[YjsRangeErasure, ...] = ()
     """The erasures of the session's contents. They are only ever appended."""
     source: RestoreSource | None = None
     closed: Instant | None = None
-    closer: Holder | None = None
+    closer: ClaimHolder | None = None
     """Who closed the session, or None if it is open or closed automatically."""
     warned: bool = False
     """Whether the session's thread was warned that the session will close automatically."""
@@ -116,7 +123,7 @@ class Session:
 SESSIONS = FeatureTable(
     "sessions",
     SessionId,
-    Session,
+    SessionRecord,
     lambda _, session: session.item,
     moved=lambda session, item, to: replace(session, item=to) if session.item == item else session,
 )
@@ -135,7 +142,7 @@ class SessionContents:
     """How many replicas may have updates that this replica lacks."""
 
 
-def list_item_sessions(item: IssueId, state: State) -> list[tuple[SessionId, Session]]:
+def list_item_sessions(item: IssueId, state: State) -> list[tuple[SessionId, SessionRecord]]:
     """List the sessions of ``item`` with their ids: open ones before closed ones, and then the newest first.
 
     The first one is what is called "the session of the issue".
@@ -149,8 +156,8 @@ def list_item_sessions(item: IssueId, state: State) -> list[tuple[SessionId, Ses
 
 
 def find_last_opened_session(
-    sessions: Iterable[tuple[SessionId, Session]], until: Instant
-) -> tuple[SessionId, Session] | None:
+    sessions: Iterable[tuple[SessionId, SessionRecord]], until: Instant
+) -> tuple[SessionId, SessionRecord] | None:
     """Return the session that was opened last, at or before ``until``, with its id, or None if there is none."""
     candidates = (pair for pair in sessions if pair[1].opened <= until)
     return max(candidates, key=lambda pair: pair[1].index, default=None)

@@ -5,7 +5,7 @@
 
 from bot.errors import UserMistake
 from bot.frozen import dataclass
-from bot.record.action import ActionId, Actions, DesiredAction, React, Reaction, Reply
+from bot.record.action import ActionId, Actions, DesiredStateAction, React, Reaction, Reply
 from bot.record.link import Origin
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -21,7 +21,7 @@ SINGLE_ROW_KEY = "installation"
 
 
 @dataclass(frozen=True, slots=True)
-class Rival:
+class RivalInstallation:
     """Another installation of ecos that writes with the same account, and that goes on while this one stands back."""
 
     item: IssueId
@@ -59,11 +59,11 @@ class KeptAnswer:
 
 KEPT_ANSWERS = FeatureTable("kept-answers", str, KeptAnswer, item=lambda _, kept: kept.origin.item)
 """The answers that were left undone, keyed by the cause of their decision."""
-RIVAL = FeatureTable("rival", str, Rival, whole=True)
+RIVAL = FeatureTable("rival", str, RivalInstallation, whole=True)
 TAKE_OVER = FeatureTable("take-over", str, TakeOver, whole=True)
 
 
-def find_rival(state: State) -> Rival | None:
+def find_rival(state: State) -> RivalInstallation | None:
     """Return the other installation for which this one stands back, or None if there is none."""
     return RIVAL.of(state).get(SINGLE_ROW_KEY)
 
@@ -87,7 +87,9 @@ def find_take_over(state: State) -> TakeOver:
 def is_left_to_rival(pending: PendingAction, state: State) -> bool:
     """Return whether the action ``pending`` would repeat what another installation does, or did before a take-over."""
     is_older = pending.place[0] < find_take_over(state).index
-    return is_standing_back(state) or (is_older and not isinstance(pending.action, DesiredAction))
+    return is_standing_back(state) or (
+        is_older and not isinstance(pending.action, DesiredStateAction)
+    )
 
 
 def keep_undone_answer(branch: State, action: ActionId, index: Index) -> None:
@@ -99,7 +101,7 @@ def keep_undone_answer(branch: State, action: ActionId, index: Index) -> None:
     is_done = pending.settle_at is not None
     if (
         is_done
-        or isinstance(pending.action, DesiredAction)
+        or isinstance(pending.action, DesiredStateAction)
         or not is_left_to_rival(pending, branch)
     ):
         return
@@ -117,7 +119,7 @@ def _collect_answer(cause: str, state: State) -> KeptAnswer | None:
         (pending.place, action, pending.action)
         for action, pending in state.outbox.items()
         if pending.cause == cause and pending.settle_at is None
-        if not isinstance(pending.action, DesiredAction)
+        if not isinstance(pending.action, DesiredStateAction)
     )
     actions = Actions(*(action for _, _, action in waiting_actions))
     replies = tuple(

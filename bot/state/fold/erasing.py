@@ -1,4 +1,4 @@
-"""Tracks the texts that must be erased because their place is gone, until an ``Erased`` entry confirms the erasure.
+"""Tracks the texts that must be erased because their place is gone, until a ``TextsErased`` entry confirms it.
 
 The fold never reads texts. It stores their places, so that the next leader can finish what the last one left
 undone.
@@ -8,23 +8,23 @@ from collections.abc import Iterator
 
 from bot.record.fact import (
     DELETED_TEXT_TIME,
-    EvidenceStated,
     Fact,
     InstallationRemoved,
     ItemRemoved,
+    LinkEvidenceStated,
     RepositoryRemoved,
 )
 from bot.record.import_pages import PageListed
-from bot.record.inbound import CommentWritten, CrewInbound, Inbound
+from bot.record.inbound import CommentWritten, CrewOutputInbound, Inbound
 from bot.record.link import Origin
-from bot.record.payload import Erased
+from bot.record.payload import TextsErased
 from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.model import State
 from bot.state.pending import DueErasure, WaitingCause
 from bot.vocabulary import Index, IssueId, Visibility
 
 _TEXT_REMOVING_FACTS = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
-"""The types of fact that remove texts. ``EvidenceStated`` for a deleted comment does so too."""
+"""The types of fact that remove texts. ``LinkEvidenceStated`` for a deleted comment does so too."""
 
 
 def schedule_erasure_for_fact(branch: State, fact: Fact, cause: str, index: Index) -> None:
@@ -32,7 +32,7 @@ def schedule_erasure_for_fact(branch: State, fact: Fact, cause: str, index: Inde
 
     A repository may return, so texts that arrived after the webhook about its removal are kept.
     """
-    is_deleted_text = type(fact) is EvidenceStated and fact.at == DELETED_TEXT_TIME
+    is_deleted_text = type(fact) is LinkEvidenceStated and fact.at == DELETED_TEXT_TIME
     if not is_deleted_text and type(fact) not in _TEXT_REMOVING_FACTS:
         return
     for place, reason in _find_removed_places(branch, fact):
@@ -88,7 +88,7 @@ def schedule_erasure_for_late_texts(
         case PageListed():
             for text in inbound.texts:
                 schedule_erasure_if_comment_deleted(branch, text.origin, cause, index)
-        case CrewInbound():
+        case CrewOutputInbound():
             _track_crew_report_sources(branch, inbound, cause, index)
         case _:
             pass
@@ -107,15 +107,17 @@ def schedule_erasure_if_comment_deleted(
 
 
 def _track_crew_report_sources(
-    branch: State, inbound: CrewInbound, cause: str, index: Index
+    branch: State, inbound: CrewOutputInbound, cause: str, index: Index
 ) -> None:
     """Store the items whose texts a crew was given. If one of them is gone, schedule the erasure of the
     crew's texts.
     """
     target = inbound.item
     source_items = branch.briefed.get(inbound.item)
-    if inbound.described_items is not None:
-        source_items = tuple(sorted({*(source_items or ()), *inbound.described_items} - {target}))
+    if inbound.items_whose_texts_crew_gets is not None:
+        source_items = tuple(
+            sorted({*(source_items or ()), *inbound.items_whose_texts_crew_gets} - {target})
+        )
         branch.briefed = branch.briefed.set(target, source_items)
     if source_items is None or any(source not in branch.items for source in source_items):
         place = Place(target.repo, target.number, CREW_COMMENT_ID)
@@ -126,7 +128,7 @@ def _track_crew_report_sources(
             branch.briefed = branch.briefed.delete(target)
 
 
-def complete_erasure(branch: State, erased: Erased, key: str) -> None:
+def complete_erasure(branch: State, erased: TextsErased, key: str) -> None:
     """Stop tracking the place that was ``erased``, unless texts are left there or another cause scheduled it again."""
     place = erased.place
     if place is None or erased.rest:
@@ -144,7 +146,7 @@ def convert_origin_to_place(origin: Origin) -> Place:
 def _find_removed_places(state: State, fact: Fact) -> Iterator[tuple[Place, str]]:
     """Yield each place that ``fact`` removes, with the reason in words."""
     match fact:
-        case EvidenceStated(origin):
+        case LinkEvidenceStated(origin):
             if origin.comment:
                 yield convert_origin_to_place(origin), "the comment was deleted"
         case ItemRemoved(item, None):

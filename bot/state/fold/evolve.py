@@ -15,37 +15,37 @@ from immutables import Map
 from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
-from bot.record.clients import InboxRead, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
 from bot.record.entry import CommittedEntry, Entry, EntryRow
-from bot.record.group import GroupChanged
+from bot.record.group import ReplicaGroupChanged
 from bot.record.inbound import (
+    BackgroundWorkFailed,
     FeatureInbound,
     ImportEnded,
     Inbound,
-    OperatorSpoke,
-    SweepDue,
-    WorkFailed,
+    ItemRefreshSweepDue,
+    TerminalCommandSubmitted,
 )
-from bot.record.partial import DecisionEffect, decode_comment_place, decode_decision_effect
+from bot.record.partial import PartialDecision, decode_comment_place, decode_partial_decision
 from bot.record.payload import (
     Attempting,
+    ConfigFilesRead,
     Decided,
     DeliveryMissed,
     Done,
-    Erased,
     Failed,
-    FilesRead,
     MembershipChanged,
     Parked,
-    ParkedChoice,
     Payload,
     PolicyAdopted,
     Read,
     Received,
-    Reconciled,
-    Settled,
+    RepeatedWriteChecked,
     TermStarted,
+    TextsErased,
+    UnparkChoice,
     Unparked,
+    WebhookDeliveriesReconciled,
 )
 from bot.state import deliveries, graph, keys
 from bot.state.fold import erasing, facts, outbox, repository_history
@@ -106,7 +106,7 @@ def fold_entries_up_to(
         _advance_log_position(state, index, kind, key, recorded_at)
         if not is_first_occurrence:
             continue
-        if kind == _DECIDED_KIND and (effect := decode_decision_effect(payload)) is not None:
+        if kind == _DECIDED_KIND and (effect := decode_partial_decision(payload)) is not None:
             _apply_decision(state, effect, index)
         elif kind == _RECEIVED_KIND and (place := decode_comment_place(payload)) is not None:
             erasing.schedule_erasure_if_comment_deleted(state, place.origin, key, index)
@@ -139,7 +139,7 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
     match payload:
         case Decided():
             _apply_decision(branch, payload, index)
-        case Received(WorkFailed(reason, _, repo)):
+        case Received(BackgroundWorkFailed(reason, _, repo)):
             branch.waiting = branch.waiting.set(key, WaitingCause(index, reason, 0, repo))
         case Received():
             erasing.schedule_erasure_for_late_texts(branch, payload.inbound, key, index)
@@ -148,13 +148,13 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
             outbox.begin_attempt(branch, payload, payload.at or branch.recorded_at)
         case Done():
             outbox.finish_action(branch, payload, index, payload.at or branch.recorded_at)
-        case Settled():
+        case RepeatedWriteChecked():
             outbox.settle_action(branch, payload, index)
         case Failed():
             outbox.record_failure(branch, payload, index, payload.at or branch.recorded_at)
         case DeliveryMissed():
             deliveries.record_missed_delivery(branch, key, payload)
-        case Reconciled():
+        case WebhookDeliveriesReconciled():
             deliveries.apply_reconciliation(branch, payload, key, index)
         case Parked(cause, reason):
             if cause in branch.waiting:
@@ -166,7 +166,7 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
             repository_history.apply_policy(branch, policy)
             branch.policy_hash = hash_
             graph.bump_version(branch, keys.POLICY, index)
-        case FilesRead(files):
+        case ConfigFilesRead(files):
             for place, file in files:
                 if file is not None and place.repo in branch.repositories:
                     branch.files = branch.files.set(place, file)
@@ -176,9 +176,14 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
         case TermStarted(term):
             branch.term = term
             deliveries.start_tracking_deliveries(branch)
-        case MembershipChanged() | GroupChanged() | TokenChanged() | InboxRead():
+        case (
+            MembershipChanged()
+            | ReplicaGroupChanged()
+            | ApiTokenAddedOrRevoked()
+            | InboxMarkedRead()
+        ):
             pass  # these are not part of the state
-        case Erased():
+        case TextsErased():
             erasing.complete_erasure(branch, payload, key)
         case _:
             assert_never(payload)
@@ -204,7 +209,7 @@ def are_reads_current(reads: Iterable[Read], state: State) -> bool:
 
 
 def predict_written_keys(
-    state: State, payload: Decided | Done | Failed | Settled
+    state: State, payload: Decided | Done | Failed | RepeatedWriteChecked
 ) -> frozenset[str]:
     """Return the keys that ``payload`` would change if it were the next log entry and took effect.
 
@@ -226,14 +231,14 @@ def predict_written_keys(
             outbox.record_failure(
                 trial_branch, payload, index, payload.at or trial_branch.recorded_at
             )
-        case Settled():
+        case RepeatedWriteChecked():
             outbox.settle_action(trial_branch, payload, index)
         case _:
             assert_never(payload)
     return frozenset(trial_branch.versions)
 
 
-def _apply_decision(branch: State, decided: Decided | DecisionEffect[Any], index: Index) -> None:
+def _apply_decision(branch: State, decided: Decided | PartialDecision[Any], index: Index) -> None:
     """Apply a decision if its cause is still waiting and all that it read is unchanged.
 
     If something that it read has changed, the decision is superseded, and its cause goes on waiting.
@@ -252,7 +257,7 @@ def _apply_decision(branch: State, decided: Decided | DecisionEffect[Any], index
 
 
 def _apply_facts_and_actions(
-    branch: State, decided: Decided | DecisionEffect[Any], index: Index
+    branch: State, decided: Decided | PartialDecision[Any], index: Index
 ) -> None:
     """Apply the facts of a decision that takes effect, and add its actions to the outbox. It checks no version.
 
@@ -272,7 +277,7 @@ def _apply_facts_and_actions(
 def _get_inbound_repo(inbound: Inbound) -> RepoId | None:
     """Return the repository that ``inbound`` comes from, or None if it comes from none."""
     match inbound:
-        case OperatorSpoke() | SweepDue() | WorkFailed():
+        case TerminalCommandSubmitted() | ItemRefreshSweepDue() | BackgroundWorkFailed():
             return None
         case ImportEnded(repo):
             return repo
@@ -282,14 +287,14 @@ def _get_inbound_repo(inbound: Inbound) -> RepoId | None:
             return inbound.source.repository.id if inbound.source.repository else None
 
 
-def _resolve_parked_cause(branch: State, cause: str, verdict: ParkedChoice) -> None:
+def _resolve_parked_cause(branch: State, cause: str, verdict: UnparkChoice) -> None:
     """Apply a person's ``verdict`` on a parked cause: let it be decided again, or drop it."""
     waiting = branch.waiting.get(cause)
     if waiting is None or waiting.parked is None:
         return
     match verdict:
-        case ParkedChoice.RETRY:
+        case UnparkChoice.RETRY:
             requeued = replace(waiting, parked=None, superseded=0)
             branch.waiting = branch.waiting.set(cause, requeued)
-        case ParkedChoice.DROP:
+        case UnparkChoice.DROP:
             branch.waiting = branch.waiting.delete(cause)

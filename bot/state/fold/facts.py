@@ -8,29 +8,29 @@ from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass, replace
 from bot.record.fact import (
-    BodySeen,
-    CommandRan,
+    CommandSetOrUndidSomething,
     CommandsHandled,
-    EntriesRead,
-    EvidenceStated,
     Fact,
-    HeadObserved,
-    Imported,
     InstallationObserved,
     InstallationRemoved,
+    ItemBodyTextSeen,
     ItemObserved,
     ItemRemoved,
-    OperatorAnswered,
-    ReachChanged,
+    LinkEvidenceStated,
+    PlanEntriesParsed,
+    PullHeadObserved,
     ReplyWithheld,
+    RepositoryAccessChanged,
+    RepositoryImportCompleted,
     RepositoryObserved,
     RepositoryRemoved,
+    TerminalCommandAnswered,
 )
 from bot.record.link import (
-    LinkDeclared,
-    LinkDeclined,
-    LinkRestored,
-    LinkVouched,
+    LinkAddedByCommand,
+    LinkDeclinedByCommand,
+    LinkMentionConfirmed,
+    RetainedLinkDataRestored,
 )
 from bot.registry import Registry, cache_until_registries_change
 from bot.state import deliveries, graph, imports, keys, reachability, tables
@@ -50,7 +50,7 @@ FactT = TypeVar("FactT", bound=Fact)
 
 
 @dataclass(frozen=True, slots=True)
-class Fold(Generic[FactT]):
+class FactFold(Generic[FactT]):
     """The registration of the function that applies one type of fact to the state."""
 
     fact: type[FactT]
@@ -118,7 +118,7 @@ def _store_item(branch: State, fact: ItemObserved, index: Index, now: Instant) -
     graph.bump_item_version(branch, item.id, index)
 
 
-def _store_head_commit(branch: State, fact: HeadObserved, index: Index, now: Instant) -> None:
+def _store_head_commit(branch: State, fact: PullHeadObserved, index: Index, now: Instant) -> None:
     branch.heads = branch.heads.set(fact.item, fact.commit)
     branch.headed = branch.headed.set(fact.item, fact.at)
     graph.bump_item_version(branch, fact.item, index)
@@ -182,7 +182,9 @@ def _remove_repository(
     graph.remove_repository(branch, repo, index)
 
 
-def _finish_import(branch: State, fact: Imported, index: Index, now: Instant) -> None:
+def _finish_import(
+    branch: State, fact: RepositoryImportCompleted, index: Index, now: Instant
+) -> None:
     """End the import of a repository, unless another import has begun there since."""
     if branch.imports.get(fact.repo) == fact.since:
         imports.end_import(branch, fact.repo)
@@ -211,7 +213,7 @@ def _remove_installation(
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _store_statement(branch: State, fact: EvidenceStated, index: Index, now: Instant) -> None:
+def _store_statement(branch: State, fact: LinkEvidenceStated, index: Index, now: Instant) -> None:
     """Store what one text says about links, replacing what it said before."""
     statement = Statement(
         text=fact.text,
@@ -226,19 +228,19 @@ def _store_statement(branch: State, fact: EvidenceStated, index: Index, now: Ins
     graph.replace_statement(branch, fact.origin, statement, index)
 
 
-def _declare_link(branch: State, fact: LinkDeclared, index: Index, now: Instant) -> None:
+def _declare_link(branch: State, fact: LinkAddedByCommand, index: Index, now: Instant) -> None:
     declaration = Declaration(fact.provenance, fact.origin, fact.at)
     graph.declare_link(branch, fact.link, declaration, index)
 
 
-def _decline_link(branch: State, fact: LinkDeclined, index: Index, now: Instant) -> None:
+def _decline_link(branch: State, fact: LinkDeclinedByCommand, index: Index, now: Instant) -> None:
     """Record that a command removed a link. The log says who did it, and the state only needs to know that
     somebody did.
     """
     graph.decline_link(branch, fact.link, index, native_stays=fact.native_stays)
 
 
-def _vouch_for_link(branch: State, fact: LinkVouched, index: Index, now: Instant) -> None:
+def _vouch_for_link(branch: State, fact: LinkMentionConfirmed, index: Index, now: Instant) -> None:
     graph.vouch_for_link(branch, fact.link, Vouch(fact.provenance, fact.texts), index)
 
 
@@ -283,32 +285,36 @@ def _ignore_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:
     """Leave the state unchanged. The fact is only kept in the log, for ``ecos why`` and the terminal."""
 
 
-FOLDS = Registry[Fold[Any]](
-    Fold(InstallationObserved, _store_installation),
-    Fold(InstallationRemoved, _remove_installation),
-    Fold(RepositoryObserved, _store_repository),
-    Fold(RepositoryRemoved, _remove_repository),
-    Fold(ReachChanged, reachability.apply_reach_change),
-    Fold(Imported, _finish_import),
-    Fold(ItemObserved, _store_item),
-    Fold(HeadObserved, _store_head_commit),
-    Fold(BodySeen, lambda branch, fact, index, now: graph.record_body_edit(branch, fact, index)),
-    Fold(ItemRemoved, _remove_item),
-    Fold(EvidenceStated, _store_statement),
-    Fold(
-        EntriesRead, lambda branch, fact, index, now: plans.store_plan_entries(branch, fact, index)
+FOLDS = Registry[FactFold[Any]](
+    FactFold(InstallationObserved, _store_installation),
+    FactFold(InstallationRemoved, _remove_installation),
+    FactFold(RepositoryObserved, _store_repository),
+    FactFold(RepositoryRemoved, _remove_repository),
+    FactFold(RepositoryAccessChanged, reachability.apply_reach_change),
+    FactFold(RepositoryImportCompleted, _finish_import),
+    FactFold(ItemObserved, _store_item),
+    FactFold(PullHeadObserved, _store_head_commit),
+    FactFold(
+        ItemBodyTextSeen,
+        lambda branch, fact, index, now: graph.record_body_edit(branch, fact, index),
     ),
-    Fold(LinkDeclared, _declare_link),
-    Fold(LinkDeclined, _decline_link),
-    Fold(LinkVouched, _vouch_for_link),
-    Fold(
-        LinkRestored,
+    FactFold(ItemRemoved, _remove_item),
+    FactFold(LinkEvidenceStated, _store_statement),
+    FactFold(
+        PlanEntriesParsed,
+        lambda branch, fact, index, now: plans.store_plan_entries(branch, fact, index),
+    ),
+    FactFold(LinkAddedByCommand, _declare_link),
+    FactFold(LinkDeclinedByCommand, _decline_link),
+    FactFold(LinkMentionConfirmed, _vouch_for_link),
+    FactFold(
+        RetainedLinkDataRestored,
         lambda branch, fact, index, now: repository_history.restore_retained_link(
             branch, fact.link, index
         ),
     ),
-    Fold(CommandsHandled, _record_handled_commands),
-    Fold(CommandRan, last_commands.record_last_command),
-    Fold(OperatorAnswered, _ignore_fact),
-    Fold(ReplyWithheld, _ignore_fact),
+    FactFold(CommandsHandled, _record_handled_commands),
+    FactFold(CommandSetOrUndidSomething, last_commands.record_last_command),
+    FactFold(TerminalCommandAnswered, _ignore_fact),
+    FactFold(ReplyWithheld, _ignore_fact),
 )

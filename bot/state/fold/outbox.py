@@ -1,6 +1,6 @@
 """Maintains the outbox: the actions that are still to be done on GitHub, and their progress.
 
-Decisions add actions, and receipts remove them. A newer ``DesiredAction`` replaces an older one that has not
+Decisions add actions, and receipts remove them. A newer ``DesiredStateAction`` replaces an older one that has not
 been started.
 """
 
@@ -11,15 +11,15 @@ from bot.record.action import (
     Action,
     ActionId,
     Aspect,
-    DesiredAction,
-    Refresh,
+    DesiredStateAction,
+    RefreshItemAspect,
     Reply,
     Restore,
-    Withdraw,
+    WithdrawOwnComment,
     make_action_id,
 )
-from bot.record.message import LimitReached
-from bot.record.payload import Attempting, Done, Failed, Settled
+from bot.record.message import HourlyReplyLimitReached
+from bot.record.payload import Attempting, Done, Failed, RepeatedWriteChecked
 from bot.state import graph
 from bot.state.feature_tables.standing_back import keep_undone_answer
 from bot.state.fold import refusals
@@ -49,7 +49,7 @@ def enqueue(
     """Add the actions of a decision that takes effect to the outbox, in order."""
     for ordinal, action in enumerate(actions):
         pending = PendingAction(cause, action, (index, ordinal), as_of=index)
-        if isinstance(action, DesiredAction):
+        if isinstance(action, DesiredStateAction):
             pending = _supersede_waiting_action(branch, action, pending)
         if isinstance(action, Reply):
             _count_reply(branch, action, now)
@@ -76,7 +76,7 @@ def _count_reply(branch: State, reply: Reply, now: Instant) -> None:
 
     The "limit reached" notice does not count. Its time is stored in ``State.limited`` instead.
     """
-    if reply.messages == (LimitReached(),):
+    if reply.messages == (HourlyReplyLimitReached(),):
         branch.limited = branch.limited.set(reply.item, now)
     else:
         recent = list_recent_reply_times(branch, reply.item, now)
@@ -115,7 +115,7 @@ def finish_action(branch: State, done: Done, index: Index, now: Instant) -> None
     if pending is None or pending.settle_at is not None:
         return
     refusals.record_refusal(branch, pending.action, done.refused)
-    if isinstance(pending.action, Refresh):
+    if isinstance(pending.action, RefreshItemAspect):
         _record_refresh_result(branch, pending, done, index, now)
     else:
         _track_posted_reply(branch, pending, done, index)
@@ -136,13 +136,17 @@ def finish_action(branch: State, done: Done, index: Index, now: Instant) -> None
         _store_pending(branch, done.action, settling)
 
 
-def settle_action(branch: State, settled: Settled, index: Index) -> None:
+def settle_action(branch: State, settled: RepeatedWriteChecked, index: Index) -> None:
     """Remove an action from the outbox after its final check, and record the text if the check wrote it again."""
     pending = branch.outbox.get(settled.action)
     if pending is None:
         return
     action = pending.action
-    if isinstance(action, Refresh) and settled.rewritten and _get_aspect_key(action) in branch.own:
+    if (
+        isinstance(action, RefreshItemAspect)
+        and settled.rewritten
+        and _get_aspect_key(action) in branch.own
+    ):
         own = branch.own[_get_aspect_key(action)]
         written_at = own.at if settled.text == own.text else branch.recorded_at
         branch.own = branch.own.set(
@@ -205,14 +209,14 @@ def _set_waiting_action(branch: State, desired: Action, waiting_id: ActionId | N
     """Record ``waiting_id`` as the action that waits to reach the same state as ``desired``; ``None`` clears
     the record.
     """
-    if isinstance(desired, DesiredAction):
-        key = (desired.item, desired.desired_key)
+    if isinstance(desired, DesiredStateAction):
+        key = (desired.item, desired.updated_property_key)
         table = branch.desired
         branch.desired = table.delete(key) if waiting_id is None else table.set(key, waiting_id)
 
 
 def _supersede_waiting_action(
-    branch: State, desired: DesiredAction, newer: PendingAction
+    branch: State, desired: DesiredStateAction, newer: PendingAction
 ) -> PendingAction:
     """Remove the action that waits for the same desired state, if there is one, and return ``newer`` with its
     progress.
@@ -223,19 +227,19 @@ def _supersede_waiting_action(
     successor = _inherit_progress(branch.outbox[older_id], newer)
     _remove_pending(branch, older_id)
     branch.saved += (
-        isinstance(desired, Refresh) and get_maintained_aspects()[desired.aspect].comment
+        isinstance(desired, RefreshItemAspect) and get_maintained_aspects()[desired.aspect].comment
     )
     return successor
 
 
 def _find_waiting_action(branch: State, action: Action) -> ActionId | None:
     """Return the id of the unstarted action in the outbox that has the same desired state as ``action``, if any."""
-    if not isinstance(action, DesiredAction):
+    if not isinstance(action, DesiredStateAction):
         return None
-    return branch.desired.get((action.item, action.desired_key))
+    return branch.desired.get((action.item, action.updated_property_key))
 
 
-def _get_aspect_key(refresh: Refresh) -> tuple[IssueId, Aspect]:
+def _get_aspect_key(refresh: RefreshItemAspect) -> tuple[IssueId, Aspect]:
     """Return the key under which ``State.own`` stores what ``refresh`` writes."""
     return refresh.item, refresh.aspect
 
@@ -253,7 +257,9 @@ def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index
     item = pending.action.item
     now = branch.recorded_at
     old_replies = branch.spoken.get(item, ())
-    withdrawn_comment = pending.action.comment if isinstance(pending.action, Withdraw) else None
+    withdrawn_comment = (
+        pending.action.comment if isinstance(pending.action, WithdrawOwnComment) else None
+    )
     replies = tuple(
         posted
         for posted in old_replies
@@ -275,7 +281,7 @@ def _record_refresh_result(
 ) -> None:
     """Update ``State.own``, the record of what ecos keeps up to date on an item, from the receipt of a refresh."""
     refresh = pending.action
-    assert isinstance(refresh, Refresh)
+    assert isinstance(refresh, RefreshItemAspect)
     key = _get_aspect_key(refresh)
     exists = get_maintained_aspects()[refresh.aspect].stands(done)
     previous = branch.own.get(key)

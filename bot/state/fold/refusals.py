@@ -3,20 +3,20 @@
 Each refusal is stored with its item until the write succeeds.
 """
 
-from bot.record.action import Action, DesiredAction, Withdraw
-from bot.record.payload import Refused
+from bot.record.action import Action, DesiredStateAction, WithdrawOwnComment
+from bot.record.payload import PermanentWriteRefusal
 from bot.state.model import State
-from bot.state.pending import Refusal
+from bot.state.pending import ActionRefusal
 
 
-def find_last_refusal(state: State, action: Action) -> Refused | None:
+def find_last_refusal(state: State, action: Action) -> PermanentWriteRefusal | None:
     """Return GitHub's most recent refusal of ``action``, or ``None`` if there is none."""
     key = _get_refusal_key(action)
     refusals = state.refused.get(action.item, ())
     return next((refusal.refused for refusal in refusals if refusal.what == key), None)
 
 
-def record_refusal(branch: State, action: Action, refused: Refused | None) -> None:
+def record_refusal(branch: State, action: Action, refused: PermanentWriteRefusal | None) -> None:
     """Record GitHub's refusal of ``action``; ``None`` clears it."""
     old_refusals = branch.refused.get(action.item, ())
     if refused is None and not old_refusals:
@@ -24,7 +24,7 @@ def record_refusal(branch: State, action: Action, refused: Refused | None) -> No
     key = _get_refusal_key(action)
     refusals = tuple(refusal for refusal in old_refusals if refusal.what != key)
     if refused is not None and key is not None:
-        refusals = (*refusals, Refusal(key, refused))
+        refusals = (*refusals, ActionRefusal(key, refused))
     if refusals:
         branch.refused = branch.refused.set(action.item, refusals)
     elif old_refusals:
@@ -36,9 +36,9 @@ def _get_refusal_key(action: Action) -> str | None:
     per cause.
     """
     match action:
-        case DesiredAction():
-            return action.desired_key
-        case Withdraw(_, comment):
+        case DesiredStateAction():
+            return action.updated_property_key
+        case WithdrawOwnComment(_, comment):
             return f"withdraw {comment}"
         case _:
             return None

@@ -99,7 +99,7 @@ def retain_repository_data(branch: State, repo: RepoId) -> None:
     for link, record in [*branch.links.items()]:
         if (
             repo in (link.source.repo, link.target.repo)
-            and (retained := _extract_data_to_retain(record)) is not None
+            and (retained := _extract_unrebuildable_link_data(record)) is not None
         ):
             branch.away = branch.away.set(link, retained)
     for link in sorted(branch.away, key=lambda link: (branch.away[link].began_at, link))[
@@ -158,7 +158,7 @@ def restore_retained_link(branch: State, link: Link, index: Index) -> None:
         branch.away = branch.away.set(link, remaining_record)
 
 
-def _extract_data_to_retain(record: LinkRecord) -> LinkRecord | None:
+def _extract_unrebuildable_link_data(record: LinkRecord) -> LinkRecord | None:
     """Return the part of ``record`` that reading the texts again cannot rebuild, with its overruled proofs.
 
     The result is None if there is no such part.

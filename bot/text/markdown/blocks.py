@@ -69,9 +69,9 @@ class BlockStructure:
 
     @cached_property
     def _code_and_comment_spans(self) -> tuple[_CodeOrCommentSpan, ...]:
-        if not _may_have_multiline_code_or_comment(self._truncated_text):
+        if not _may_have_multiline_code_or_comment(self._text_within_line_limit):
             return ()
-        rows = self._truncated_text.split("\n")
+        rows = self._text_within_line_limit.split("\n")
         return tuple(
             span
             for block in self._top_level_blocks
@@ -84,11 +84,13 @@ class BlockStructure:
         extends past its end.
         """
         return [
-            token for token in _parse_blocks(f"{self._truncated_text}\n\nx") if token.level == 0
+            token
+            for token in _parse_blocks(f"{self._text_within_line_limit}\n\nx")
+            if token.level == 0
         ]
 
     @cached_property
-    def _truncated_text(self) -> str:
+    def _text_within_line_limit(self) -> str:
         return "\n".join(normalize_newlines(self.text).split("\n")[:MAX_PARSED_LINES])
 
 
@@ -102,7 +104,7 @@ def find_line_number(text: str, offset: int) -> int:
     return len(_EOL.findall(text, 0, offset))
 
 
-def would_swallow_marker(text: str, gap: str = "") -> bool:
+def would_last_block_absorb_appended_comment(text: str, gap: str = "") -> bool:
     """Return whether a marker appended to ``text`` after ``gap`` would become part of the last block, such as
     code or a comment.
     """
@@ -133,7 +135,7 @@ def _find_code_and_comment_spans(block: Token, rows: list[str]) -> Iterator[_Cod
         return
     first, after = block.map
     if block.type == "fence":
-        yield _build_span(first, after - 1, rows)
+        yield _build_code_or_comment_span(first, after - 1, rows)
     if block.type == "html_block":
         content = block.content.removesuffix("\n")
         for match in _HTML_CODE_OR_COMMENT.finditer(content):
@@ -141,7 +143,7 @@ def _find_code_and_comment_spans(block: Token, rows: list[str]) -> Iterator[_Cod
             end = begin + match[0].count("\n")
             if match["tag"] and not match["ended"]:
                 end = _find_closing_tag_line(match["tag"], rows, after) or end
-            yield _build_span(begin, end, rows)
+            yield _build_code_or_comment_span(begin, end, rows)
 
 
 def _find_closing_tag_line(tag: str, rows: list[str], first_row: int) -> int | None:
@@ -156,7 +158,7 @@ def _find_closing_tag_line(tag: str, rows: list[str], first_row: int) -> int | N
     return first_row + below.count("\n", 0, next_tag.start()) if next_tag and next_tag[1] else None
 
 
-def _build_span(first: int, end: int, rows: list[str]) -> _CodeOrCommentSpan:
+def _build_code_or_comment_span(first: int, end: int, rows: list[str]) -> _CodeOrCommentSpan:
     """Return the span from line ``first`` to line ``end``. It counts as unclosed if ``end`` is past the last line."""
     return _CodeOrCommentSpan(first, end if end < len(rows) else None)
 

@@ -28,7 +28,7 @@ _LINE_BREAKING_TAG = re.compile(
 )
 
 
-class Block(Enum):
+class BlockKind(Enum):
     """The kind of Markdown block that a line belongs to."""
 
     PARAGRAPH = "paragraph"
@@ -50,7 +50,7 @@ class LinePiece:
 
 
 @dataclass(frozen=True, slots=True)
-class LineLink:
+class HyperlinkInLine:
     """A Markdown link in a line, written at ``source[start:end]``.
 
     Its label is ``line.text[first:last]``. A label that goes on in the next line is cut at the end of this
@@ -65,10 +65,10 @@ class LineLink:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class VisibleLine:
     """One line of a paragraph or heading, or one cell of a table, without list marks and checkboxes."""
 
-    block: Block
+    block: BlockKind
     depth: int
     """The nesting depth: 0 in a top-level paragraph, and more in lists, footnotes and collapsed sections."""
     start: int
@@ -77,7 +77,7 @@ class Line:
     inside_link: bool
     """Whether the line begins inside a link that began on an earlier line."""
     pieces: tuple[LinePiece, ...]
-    anchors: tuple[LineLink, ...]
+    anchors: tuple[HyperlinkInLine, ...]
     begins: tuple[int, ...]
     """The position in ``text`` at which each piece begins. The positions are strictly increasing."""
     text: str
@@ -119,7 +119,7 @@ class Line:
     def is_top_level_text_line(self) -> bool:
         """Return whether this is a whole line of a top-level paragraph, and begins with plain words."""
         return (
-            self.block is Block.PARAGRAPH
+            self.block is BlockKind.PARAGRAPH
             and self.depth == 0
             and not self.inside_link
             and self.pieces[0].kind is InlineKind.TEXT
@@ -130,12 +130,12 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Document:
+class MarkdownDocument:
     """A parsed Markdown text: its source and its visible lines."""
 
     source: str
-    lines: tuple[Line, ...]
+    lines: tuple[VisibleLine, ...]
     read_to: int
     """The number of code points that were parsed. It is less than ``len(source)`` if a limit cut off the rest."""
-    notes: tuple[Line, ...] = ()
+    notes: tuple[VisibleLine, ...] = ()
     """The lines of alerts, and of a quote that begins the text. In a description, these are the author's own words."""

@@ -63,7 +63,7 @@ class InlineSpan(NamedTuple):
     kind: InlineKind
 
 
-class Link(NamedTuple):
+class InlineHyperlink(NamedTuple):
     """A link ``content[start:end]`` whose visible label is ``content[label:label_end]``."""
 
     start: int
@@ -74,11 +74,11 @@ class Link(NamedTuple):
 
 
 @dataclass(slots=True)
-class InlineFindings:
+class InlineMarkupCollector:
     """Collects the spans, links and delimiters that the wrapped rules of markdown-it find in one block."""
 
     marks: list[InlineSpan] = field(default_factory=list)
-    links: list[Link] = field(default_factory=list)
+    links: list[InlineHyperlink] = field(default_factory=list)
     delimiters: list[tuple[int, int, int]] = field(default_factory=list)
     """The start, end and token index of each emphasis or strikethrough sign. They are resolved once emphasis
     is balanced.
@@ -90,16 +90,16 @@ class InlineFindings:
         self.marks.append(InlineSpan(start, end, kind))
 
 
-def scan_inline_content(
+def split_into_spans_and_links(
     content: str, references: dict[str, object]
-) -> tuple[list[InlineSpan], list[Link]]:
+) -> tuple[list[InlineSpan], list[InlineHyperlink]]:
     """Split ``content`` into spans, in order and without gaps, and return them together with its links.
 
     ``references`` is markdown-it's environment of the document, which contains the link definitions.
     """
     if not _MARKUP_CHARACTER.search(content):
         return [InlineSpan(0, len(content), InlineKind.TEXT)], []
-    findings = InlineFindings()
+    findings = InlineMarkupCollector()
     env = {**references, "notes": findings}
     parser = _get_parser()
     tokens = parser.inline.parse(content, parser, env, [])
@@ -113,8 +113,10 @@ def scan_inline_content(
         elif token.type == "s_close":
             ignored_ranges.append((strikethrough_start, end))
     spans = sorted(findings.marks)
-    ignored_ranges += _find_ignored_element_ranges(content, spans)
-    all_spans = _mask_ignored_ranges(_fill_gaps_with_text(spans, len(content)), ignored_ranges)
+    ignored_ranges += _find_ignored_html_element_ranges(content, spans)
+    all_spans = _mask_ignored_ranges(
+        _fill_gaps_with_text_spans(spans, len(content)), ignored_ranges
+    )
     ignored_starts = {span.start for span in all_spans if span.kind is InlineKind.BREAK}
     links = [*findings.links, *_find_html_links(content, spans)]
     return all_spans, sorted(
@@ -122,7 +124,7 @@ def scan_inline_content(
     )
 
 
-def _find_html_links(content: str, spans: list[InlineSpan]) -> Iterator[Link]:
+def _find_html_links(content: str, spans: list[InlineSpan]) -> Iterator[InlineHyperlink]:
     """Yield the links that are written as HTML ``<a>`` elements."""
     opening_tag: tuple[InlineSpan, str] | None = None
     for span in spans:
@@ -135,7 +137,7 @@ def _find_html_links(content: str, spans: list[InlineSpan]) -> Iterator[Link]:
                 HTML_ENTITY.sub(lambda entity_match: unescape(entity_match[0]), tag["href"] or ""),
             )
         elif opening_tag is not None:
-            yield Link(
+            yield InlineHyperlink(
                 opening_tag[0].start, span.end, opening_tag[0].end, span.start, opening_tag[1]
             )
             opening_tag = None
@@ -149,18 +151,18 @@ def _get_parser() -> MarkdownIt:
     # Joining fragments would shift the token indices that the notes hold.
     parser.inline.ruler2.disable(["fragments_join"])
     for name, rule, record in _RECORDED_RULES:
-        parser.inline.ruler.at(name, _wrap_rule(rule, record))
-    parser.inline.ruler.at("image", _parse_image)
+        parser.inline.ruler.at(name, _wrap_rule_to_record_matches(rule, record))
+    parser.inline.ruler.at("image", _parse_image_as_ignored_span)
     return parser
 
 
-def _wrap_rule(
-    rule: InlineRule, record: Callable[[StateInline, InlineFindings, int], None]
+def _wrap_rule_to_record_matches(
+    rule: InlineRule, record: Callable[[StateInline, InlineMarkupCollector, int], None]
 ) -> InlineRule:
     """Wrap an inline rule of markdown-it so that ``record`` is called with the start of each match."""
 
     def run_and_record(state: StateInline, silent: bool) -> bool:
-        findings: InlineFindings = state.env["notes"]
+        findings: InlineMarkupCollector = state.env["notes"]
         if silent or findings.quiet:
             return rule(state, silent)
         start = state.pos
@@ -172,9 +174,9 @@ def _wrap_rule(
     return run_and_record
 
 
-def _parse_image(state: StateInline, silent: bool) -> bool:
+def _parse_image_as_ignored_span(state: StateInline, silent: bool) -> bool:
     """Run markdown-it's rule for images, and record the whole image, including its description, as one ignored span."""
-    findings: InlineFindings = state.env["notes"]
+    findings: InlineMarkupCollector = state.env["notes"]
     if silent or findings.quiet:
         return image(state, silent)
     start = state.pos
@@ -186,34 +188,36 @@ def _parse_image(state: StateInline, silent: bool) -> bool:
     return matched
 
 
-def _record_escape(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_backslash_escape(
+    state: StateInline, findings: InlineMarkupCollector, start: int
+) -> None:
     if state.tokens[-1].type == "hardbreak":
         findings.add_span(start, start + 1, InlineKind.MARK)
     elif state.tokens[-1].content != state.tokens[-1].markup:
         findings.add_span(start, state.pos, InlineKind.BREAK)
 
 
-def _record_entity(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_html_entity(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     is_blank = not state.tokens[-1].content.strip()
     findings.add_span(start, state.pos, InlineKind.SPACE if is_blank else InlineKind.BREAK)
 
 
-def _record_code_span(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_code_span(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     if state.src[start : state.pos].strip("`"):
         findings.add_span(start, state.pos, InlineKind.CODE)
 
 
-def _record_inline_html(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_inline_html(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     is_tag = state.src[start + 1] not in "!?"
     findings.add_span(start, state.pos, InlineKind.TAG if is_tag else InlineKind.BREAK)
 
 
-def _record_autolink(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_autolink(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     findings.add_span(start, start + 1, InlineKind.MARK)
     findings.add_span(state.pos - 1, state.pos, InlineKind.MARK)
 
 
-def _record_link(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_link(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     label_end = state.md.helpers.parseLinkLabel(state, start, True)
     opening_index = len(state.tokens) - 1
     depth = 1
@@ -223,27 +227,29 @@ def _record_link(state: StateInline, findings: InlineFindings, start: int) -> No
     href = str(state.tokens[opening_index].attrs["href"])
     findings.add_span(start, start + 1, InlineKind.MARK)
     findings.add_span(label_end, state.pos, InlineKind.MARK)
-    findings.links.append(Link(start, state.pos, start + 1, label_end, href))
+    findings.links.append(InlineHyperlink(start, state.pos, start + 1, label_end, href))
 
 
-def _record_emphasis_delimiters(state: StateInline, findings: InlineFindings, start: int) -> None:
+def _record_emphasis_delimiters(
+    state: StateInline, findings: InlineMarkupCollector, start: int
+) -> None:
     for offset in range(state.pos - start):
         index = len(state.tokens) - (state.pos - start) + offset
         findings.delimiters.append((start + offset, start + offset + 1, index))
 
 
 def _record_strikethrough_delimiter(
-    state: StateInline, findings: InlineFindings, start: int
+    state: StateInline, findings: InlineMarkupCollector, start: int
 ) -> None:
     if state.pos - start <= 2:  # three and more are plain text on GitHub
         findings.delimiters.append((start, state.pos, len(state.tokens) - 1))
 
 
 _RECORDED_RULES: tuple[
-    tuple[str, InlineRule, Callable[[StateInline, InlineFindings, int], None]], ...
+    tuple[str, InlineRule, Callable[[StateInline, InlineMarkupCollector, int], None]], ...
 ] = (
-    ("escape", escape, _record_escape),
-    ("entity", entity, _record_entity),
+    ("escape", escape, _record_backslash_escape),
+    ("entity", entity, _record_html_entity),
     ("backticks", backtick, _record_code_span),
     ("html_inline", html_inline, _record_inline_html),
     ("autolink", autolink, _record_autolink),
@@ -266,7 +272,9 @@ _ANCHOR_TAG = re.compile(
 )
 
 
-def _find_ignored_element_ranges(content: str, spans: list[InlineSpan]) -> list[tuple[int, int]]:
+def _find_ignored_html_element_ranges(
+    content: str, spans: list[InlineSpan]
+) -> list[tuple[int, int]]:
     """Return the ranges of the HTML elements whose words are ignored, such as ``<code>`` and ``<blockquote>``.
 
     A range extends from the opening tag to its closing tag, or to the end of the block if the element is not
@@ -289,7 +297,7 @@ def _find_ignored_element_ranges(content: str, spans: list[InlineSpan]) -> list[
     return ranges if opening_tag is None else [*ranges, (opening_tag[1], len(content))]
 
 
-def _fill_gaps_with_text(spans: list[InlineSpan], length: int) -> list[InlineSpan]:
+def _fill_gaps_with_text_spans(spans: list[InlineSpan], length: int) -> list[InlineSpan]:
     """Return ``spans`` with a span of plain text in each gap, so that they cover the whole content."""
     all_spans: list[InlineSpan] = []
     position = 0

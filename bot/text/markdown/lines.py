@@ -4,8 +4,14 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import TypeVar
 
-from bot.text.markdown.document import PIECE_PLACEHOLDERS, Block, Line, LineLink, LinePiece
-from bot.text.markdown.inline import InlineKind, InlineSpan, Link
+from bot.text.markdown.document import (
+    PIECE_PLACEHOLDERS,
+    BlockKind,
+    HyperlinkInLine,
+    LinePiece,
+    VisibleLine,
+)
+from bot.text.markdown.inline import InlineHyperlink, InlineKind, InlineSpan
 
 _PLACEHOLDER_REPLACEMENTS = dict.fromkeys(
     map(
@@ -17,21 +23,21 @@ _PLACEHOLDER_REPLACEMENTS = dict.fromkeys(
     "\ufffd",
 )
 
-SpanOrLink = TypeVar("SpanOrLink", InlineSpan, Link)
+SpanOrLink = TypeVar("SpanOrLink", InlineSpan, InlineHyperlink)
 
 
 def split_block_into_lines(
     content: str,
     starts: list[int],
-    kind_and_depth: tuple[Block, int],
+    kind_and_depth: tuple[BlockKind, int],
     spans: Sequence[InlineSpan],
-    links: Sequence[Link],
-) -> list[Line]:
+    links: Sequence[InlineHyperlink],
+) -> list[VisibleLine]:
     """Split the content of a block into its visible lines.
 
     ``starts`` has, for each line, the offset of its first code point in the source.
     """
-    lines: list[Line] = []
+    lines: list[VisibleLine] = []
     begin = 0
     span_index = 0
     link_index = 0
@@ -39,17 +45,17 @@ def split_block_into_lines(
         first = begin + len(row) - len(row.lstrip())
         last = begin + len(row.rstrip())
         source_shift = start - begin
-        span_index = _skip_items_ending_by(spans, span_index, first)
-        link_index = _skip_items_ending_by(links, link_index, first)
+        span_index = _skip_spans_ending_by_offset(spans, span_index, first)
+        link_index = _skip_spans_ending_by_offset(links, link_index, first)
         pieces = [
-            _build_piece(content, inline_span, (first, last), source_shift)
-            for inline_span in _take_items_starting_before(spans, span_index, last)
+            _build_line_piece(content, inline_span, (first, last), source_shift)
+            for inline_span in _take_spans_starting_before_offset(spans, span_index, last)
             if inline_span.kind is not InlineKind.MARK
         ]
         starts_inside_link = link_index < len(links) and links[link_index].start < first
         line_links = [
             inline_link
-            for inline_link in _take_items_starting_before(links, link_index, last)
+            for inline_link in _take_spans_starting_before_offset(links, link_index, last)
             if inline_link.start >= first
         ]
         if pieces and first < last:
@@ -58,7 +64,7 @@ def split_block_into_lines(
             text = "".join(texts)
             anchors = (
                 tuple(
-                    _build_line_link(inline_link, source_shift, pieces, begins)
+                    _locate_hyperlink_in_line(inline_link, source_shift, pieces, begins)
                     for inline_link in line_links
                 )
                 if line_links
@@ -66,7 +72,7 @@ def split_block_into_lines(
             )
             block_kind, depth = kind_and_depth
             lines.append(
-                Line(
+                VisibleLine(
                     block=block_kind,
                     depth=depth,
                     start=first + source_shift,
@@ -82,14 +88,14 @@ def split_block_into_lines(
     return lines
 
 
-def _skip_items_ending_by(items: Sequence[SpanOrLink], index: int, offset: int) -> int:
+def _skip_spans_ending_by_offset(items: Sequence[SpanOrLink], index: int, offset: int) -> int:
     """Return the index of the first item, from ``index`` on, that ends after ``offset``."""
     while index < len(items) and items[index].end <= offset:
         index += 1
     return index
 
 
-def _take_items_starting_before(
+def _take_spans_starting_before_offset(
     items: Sequence[SpanOrLink], index: int, offset: int
 ) -> Iterator[SpanOrLink]:
     """Yield the items, from ``index`` on, that start before ``offset``."""
@@ -98,7 +104,7 @@ def _take_items_starting_before(
         index += 1
 
 
-def _build_piece(
+def _build_line_piece(
     content: str, span: InlineSpan, line_bounds: tuple[int, int], source_shift: int
 ) -> LinePiece:
     """Build the piece for the part of ``span`` that lies within ``line_bounds``."""
@@ -110,9 +116,9 @@ def _build_piece(
     return LinePiece(span.kind, start + source_shift, end + source_shift, text)
 
 
-def _build_line_link(
-    link: Link, source_shift: int, pieces: list[LinePiece], begins: tuple[int, ...]
-) -> LineLink:
+def _locate_hyperlink_in_line(
+    link: InlineHyperlink, source_shift: int, pieces: list[LinePiece], begins: tuple[int, ...]
+) -> HyperlinkInLine:
     """Convert ``link`` to offsets in the source, and locate its label in the text of the line.
 
     A label begins and ends where pieces do, so counting pieces is enough.
@@ -124,7 +130,7 @@ def _build_line_link(
         if piece.start >= link.label_end + source_shift:
             last = min(last, index)
     boundaries = (*begins, begins[-1] + len(pieces[-1].text))
-    return LineLink(
+    return HyperlinkInLine(
         link.start + source_shift,
         link.end + source_shift,
         boundaries[first],

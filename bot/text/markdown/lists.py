@@ -6,7 +6,7 @@ from html import unescape
 
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import MAX_LABEL_CHARS
-from bot.text.markdown.document import Block, Line, LinePiece
+from bot.text.markdown.document import BlockKind, LinePiece, VisibleLine
 from bot.text.markdown.inline import HTML_ENTITY, InlineKind
 
 _LIST_MARKER = re.compile(
@@ -16,19 +16,19 @@ _LIST_MARKER = re.compile(
 _HEADING_HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
 
 
-def find_list_marker(line: Line, source: str) -> re.Match[str] | None:
+def find_list_marker(line: VisibleLine, source: str) -> re.Match[str] | None:
     """Return the match of the list marker before ``line``, with the groups ``number`` and ``box``, or None."""
     return _LIST_MARKER.search(source[find_line_bounds(source, line.start)[0] : line.start])
 
 
-def is_list_introduction(line: Line, source: str) -> bool:
+def is_list_introduction(line: VisibleLine, source: str) -> bool:
     """Return whether ``line`` introduces a list: it is short, and either ends with a colon or is bold."""
     raw_text = source[line.start : line.end]
     is_bold = raw_text.startswith(("**", "__")) and raw_text.endswith(("**", "__"))
     return len(line.text) <= MAX_LABEL_CHARS and (is_bold or line.text.rstrip().endswith(":"))
 
 
-def find_checklist_lines(lines: Sequence[Line], source: str) -> set[int]:
+def find_checklist_lines(lines: Sequence[VisibleLine], source: str) -> set[int]:
     """Return the start offsets of the entries of all lists in which at least one entry has a checkbox."""
     starts = set[int]()
     for lines_of_list in _group_lines_into_lists(lines, source):
@@ -38,13 +38,13 @@ def find_checklist_lines(lines: Sequence[Line], source: str) -> set[int]:
 
 
 def _group_lines_into_lists(
-    lines: Sequence[Line], source: str
-) -> Iterator[list[tuple[Line, bool]]]:
+    lines: Sequence[VisibleLine], source: str
+) -> Iterator[list[tuple[VisibleLine, bool]]]:
     """Yield the entries of each list, including the nested ones, each with whether it has a checkbox."""
-    entries: list[tuple[Line, bool]] = []
+    entries: list[tuple[VisibleLine, bool]] = []
     for line in lines:
         marker = find_list_marker(line, source)
-        if marker and line.block is Block.PARAGRAPH:
+        if marker and line.block is BlockKind.PARAGRAPH:
             entries.append((line, bool(marker["box"])))
         elif entries and line.depth < entries[0][0].depth:
             yield entries
@@ -52,7 +52,7 @@ def _group_lines_into_lists(
     yield entries
 
 
-def find_heading_level(line: Line, source: str) -> int:
+def find_heading_level(line: VisibleLine, source: str) -> int:
     """Return the level of a heading, from its ``#`` signs or from the line that underlines it."""
     start, end = find_line_bounds(source, line.start)
     hashes = _HEADING_HASHES.search(source[start : line.start])
@@ -61,12 +61,12 @@ def find_heading_level(line: Line, source: str) -> int:
     return 1 if source[end : end + 400].lstrip("\r\n \t").startswith("=") else 2
 
 
-def render_visible_line(line: Line, source: str) -> str:
+def render_line_as_plain_text(line: VisibleLine, source: str) -> str:
     """Return the text that a reader sees of ``line``, including its inline code."""
-    return "".join(render_visible_piece(piece, source) for piece in line.pieces)
+    return "".join(render_piece_as_plain_text(piece, source) for piece in line.pieces)
 
 
-def render_visible_piece(piece: LinePiece, source: str) -> str:
+def render_piece_as_plain_text(piece: LinePiece, source: str) -> str:
     """Return the text that a reader sees of ``piece``. Images, comments and struck-through words give only a space."""
     raw_text = source[piece.start : piece.end]
     match piece.kind:

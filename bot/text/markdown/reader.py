@@ -1,8 +1,9 @@
-"""Parses GitHub Flavored Markdown into a :class:`Document`, within limits.
+"""Parses GitHub Flavored Markdown into a :class:`MarkdownDocument`, within limits.
 
-Three limits keep any text near a tenth of a second. What follows the first limit that is reached is not read (see
-``Document.read_to``), nor are blocks nested more than 20 deep (ten lists in lists). Half a text is better than none,
-because a master issue may be long. Cutting at a line or block changes no block before it.
+Three limits keep any text near a tenth of a second. What follows the first limit that is reached is not read
+(see ``MarkdownDocument.read_to``), nor are blocks nested more than 20 deep (ten lists in lists). Half a text
+is better than none, because a master issue may be long. Cutting at a line or block changes no block before
+it.
 
 https://github.github.com/gfm/
 """
@@ -17,8 +18,8 @@ from markdown_it.common.utils import mdTrim
 from markdown_it.rules_block import StateBlock, html_block, list_block, reference, table
 from markdown_it.token import Token
 
-from bot.text.markdown.document import PIECE_PLACEHOLDERS, Block, Document, Line
-from bot.text.markdown.inline import InlineKind, scan_inline_content
+from bot.text.markdown.document import PIECE_PLACEHOLDERS, BlockKind, MarkdownDocument, VisibleLine
+from bot.text.markdown.inline import InlineKind, split_into_spans_and_links
 from bot.text.markdown.lines import split_block_into_lines
 from bot.text.markdown.repository_column import attach_repositories_to_cells
 
@@ -70,15 +71,19 @@ _PATTERN_BY_BLOCK_RULE = {
     "lheading": re.compile(r"[-=][ \t]*$", re.MULTILINE),
 }
 """For each rule of markdown-it, a pattern that every block of that kind contains."""
-_BLOCK_KIND_BY_TOKEN = {"heading_open": Block.HEADING, "th_open": Block.CELL, "td_open": Block.CELL}
+_BLOCK_KIND_BY_TOKEN = {
+    "heading_open": BlockKind.HEADING,
+    "th_open": BlockKind.CELL,
+    "td_open": BlockKind.CELL,
+}
 
 
-def parse_markdown(source: str) -> Document:
+def parse_markdown(source: str) -> MarkdownDocument:
     """Parse a Markdown text into its visible lines. It never raises, and takes bounded time for any text."""
     reader = _DocumentParser(source)
     reader.run()
     lines = tuple(attach_repositories_to_cells(reader.lines, source))
-    return Document(source, lines, reader.read_to, tuple(reader.notes))
+    return MarkdownDocument(source, lines, reader.read_to, tuple(reader.notes))
 
 
 class _DocumentParser:
@@ -86,13 +91,13 @@ class _DocumentParser:
 
     def __init__(self, source: str) -> None:
         self.source = source
-        self.lines: list[Line] = []
-        self.notes: list[Line] = []
+        self.lines: list[VisibleLine] = []
+        self.notes: list[VisibleLine] = []
         self.has_seen_quote = False
         """Whether the text has had a top-level quote, other than an alert, so far."""
         self.is_in_note = False
         """Whether the quote that is open is a note."""
-        self.row_starts, self.rows, self.read_to = _split_rows(source)
+        self.row_starts, self.rows, self.read_to = _split_source_lines_within_limits(source)
         self.parser_row_starts = [0, *accumulate(len(row) + 1 for row in self.rows)]
         """The offset of each row in the text that markdown-it gets, which has one character for each line end."""
         self.markup_cost = 0
@@ -110,15 +115,17 @@ class _DocumentParser:
         """Parse the text into ``lines`` and ``notes``, until it ends or a limit is reached."""
         text = "\n".join(self.rows)
         table_row_starts: dict[int, int] = {}
-        self.env |= {"blank": _index_next_blank_rows(self.rows), "begins": table_row_starts}
-        parser = _get_parser(_find_unused_rules(text))
+        self.env |= {"blank": _map_rows_to_next_blank_row(self.rows), "begins": table_row_starts}
+        parser = _get_parser(_find_parser_rules_that_cannot_match(text))
         tokens = parser.block.parse(text, parser, self.env, []) or []
         previous = Token("", "", 0)
         for token in tokens:
             if (
                 token.type == "inline"
                 and token.map
-                and not self._read_inline_block(token, previous, table_row_starts)
+                and not self._add_lines_of_paragraph_heading_or_cell(
+                    token, previous, table_row_starts
+                )
             ):
                 self.read_to = self.row_starts[token.map[0]]
                 return
@@ -133,13 +140,13 @@ class _DocumentParser:
             self.list_depth += token.nesting
         elif token.type in ("blockquote_open", "blockquote_close"):
             if not self.quote_depth and token.map:
-                self.is_in_note = self._is_note(token.map[0])
+                self.is_in_note = self._is_alert_or_opening_quote(token.map[0])
             self.quote_depth += token.nesting
         elif token.type == "html_block" and not token.content.lstrip().startswith("<!"):
-            self._read_html_words(token)
-            self._track_html_depths(token.content)
+            self._add_lines_of_html_block(token)
+            self._track_details_and_blockquote_depths(token.content)
 
-    def _is_note(self, row: int) -> bool:
+    def _is_alert_or_opening_quote(self, row: int) -> bool:
         """Return whether the quote at ``row`` is a note: an alert, or a quote that begins the text and is not
         attributed to anybody.
         """
@@ -149,27 +156,27 @@ class _DocumentParser:
         self.has_seen_quote = True
         return begins_text and not _QUOTE_ATTRIBUTION.search(self.source, 0, MAX_SOURCE_CHARS)
 
-    def _track_html_depths(self, html: str) -> None:
+    def _track_details_and_blockquote_depths(self, html: str) -> None:
         """Count the ``<details>`` and ``<blockquote>`` elements that ``html`` opens and closes."""
         for tag in _DETAILS_OR_QUOTE_TAG.finditer(html):
             name = tag[2].lower()
             self.html_depths[name] = max(0, self.html_depths[name] + (-1 if tag[1] else 1))
 
-    def _read_inline_block(
+    def _add_lines_of_paragraph_heading_or_cell(
         self, token: Token, opening_token: Token, table_row_starts: dict[int, int]
     ) -> bool:
         """Add the lines of one paragraph, heading or cell. Return False if that would exceed ``MAX_MARKUP_COST``."""
         content = token.content
-        self.markup_cost += _estimate_markup_cost(content)
+        self.markup_cost += _estimate_markup_parsing_cost(content)
         if self.markup_cost > MAX_MARKUP_COST:
             return False
         if self.quote_depth > self.is_in_note or not content or token.map is None:
             return True
-        block = _BLOCK_KIND_BY_TOKEN.get(opening_token.type, Block.PARAGRAPH)
+        block = _BLOCK_KIND_BY_TOKEN.get(opening_token.type, BlockKind.PARAGRAPH)
         row, end = token.map
-        if block is Block.CELL:
+        if block is BlockKind.CELL:
             content = content.replace("|", "\\|")
-            starts = [self._locate_cell(content, row, table_row_starts)]
+            starts = [self._find_source_offset_of_next_cell(content, row, table_row_starts)]
         else:
             content_rows = content.split("\n")
             # markdown-it strips rows of blanks such as U+00A0 from both ends, so count from the last words
@@ -178,10 +185,10 @@ class _DocumentParser:
             row = end - len(content_rows)
             starts = [
                 self.row_starts[row + index]
-                + _find_content_column(self.rows[row + index], content_row, block)
+                + _find_column_where_content_starts(self.rows[row + index], content_row, block)
                 for index, content_row in enumerate(content_rows)
             ]
-        spans, anchors = scan_inline_content(content, self.env)
+        spans, anchors = split_into_spans_and_links(content, self.env)
         tags = [content[span.start : span.end] for span in spans if span.kind is InlineKind.TAG]
         if not self.html_depths["blockquote"]:
             depth = self.list_depth + self.html_depths["details"] + bool(_FOOTNOTE.match(content))
@@ -192,15 +199,15 @@ class _DocumentParser:
             lines += block_lines
         if not self.quote_depth:
             for tag in tags:
-                self._track_html_depths(tag)
+                self._track_details_and_blockquote_depths(tag)
         return True
 
-    def _read_html_words(self, token: Token) -> None:
+    def _add_lines_of_html_block(self, token: Token) -> None:
         """Add the words between the tags of an HTML block as lines. HTML lists make lines deeper, as Markdown
         lists do.
         """
         content = token.content.rstrip("\n")
-        self.markup_cost += _estimate_markup_cost(content)
+        self.markup_cost += _estimate_markup_parsing_cost(content)
         if (
             self.markup_cost > MAX_MARKUP_COST
             or self.quote_depth
@@ -211,13 +218,17 @@ class _DocumentParser:
         rows = content.split("\n")
         starts = [
             self.row_starts[token.map[0] + index]
-            + _find_content_column(self.rows[token.map[0] + index], row, Block.HTML)
+            + _find_column_where_content_starts(
+                self.rows[token.map[0] + index], row, BlockKind.HTML
+            )
             for index, row in enumerate(rows)
         ]
-        spans, anchors = scan_inline_content(content, self.env)
+        spans, anchors = split_into_spans_and_links(content, self.env)
         depth = self.list_depth + self.html_depths["details"]
         details_depth = self.html_depths["details"]
-        for line in split_block_into_lines(content, starts, (Block.HTML, depth), spans, anchors):
+        for line in split_block_into_lines(
+            content, starts, (BlockKind.HTML, depth), spans, anchors
+        ):
             raw_text = self.source[line.start : line.end].lower()
             details_depth += raw_text.count("<details")
             is_in_details = details_depth > 0
@@ -230,7 +241,9 @@ class _DocumentParser:
             )
             self.lines.append(replace(line, depth=depth + max(0, open_lists), folded=is_in_details))
 
-    def _locate_cell(self, content: str, row: int, table_row_starts: dict[int, int]) -> int:
+    def _find_source_offset_of_next_cell(
+        self, content: str, row: int, table_row_starts: dict[int, int]
+    ) -> int:
         """Return the offset in the source of the next cell of ``row``. Only spaces and bars separate it from
         the previous cell.
         """
@@ -242,7 +255,7 @@ class _DocumentParser:
         return self.row_starts[row] + column
 
 
-def _split_rows(source: str) -> tuple[list[int], list[str], int]:
+def _split_source_lines_within_limits(source: str) -> tuple[list[int], list[str], int]:
     """Split ``source`` into lines within the limits. Return their starts, their texts, and the offset at
     which reading stops.
     """
@@ -256,7 +269,7 @@ def _split_rows(source: str) -> tuple[list[int], list[str], int]:
         line_end = _EOL.search(source, position, MAX_SOURCE_CHARS + 2)
         stop, next_start = line_end.span() if line_end else (len(source), len(source))
         row = source[position:stop].replace("\x00", "\ufffd")
-        total_cost += 1 / 8 if open_fence else _estimate_row_cost(row)
+        total_cost += 1 / 8 if open_fence else _estimate_row_parsing_cost(row)
         fence_match = _FENCE.match(row)
         if fence_match and not open_fence:
             open_fence = fence_match[1]
@@ -276,7 +289,7 @@ def _split_rows(source: str) -> tuple[list[int], list[str], int]:
     return starts, rows, len(source)
 
 
-def _index_next_blank_rows(rows: list[str]) -> list[int]:
+def _map_rows_to_next_blank_row(rows: list[str]) -> list[int]:
     """Return, for each row, the index of the first blank row at or after it."""
     next_blank = [len(rows)] * (len(rows) + 1)
     for row in range(len(rows) - 1, -1, -1):
@@ -284,7 +297,7 @@ def _index_next_blank_rows(rows: list[str]) -> list[int]:
     return next_blank
 
 
-def _find_content_column(row: str, tail: str, block: Block) -> int:
+def _find_column_where_content_starts(row: str, tail: str, block: BlockKind) -> int:
     """Return the column of ``row`` at which ``tail`` begins.
 
     ``tail`` is the end of the row, apart from white space and the closing ``#`` signs of a heading.
@@ -293,7 +306,7 @@ def _find_content_column(row: str, tail: str, block: Block) -> int:
     row = row.rstrip()
     without_hashes = row.rstrip("#")
     if (
-        block is Block.HEADING
+        block is BlockKind.HEADING
         and without_hashes != without_hashes.rstrip()
         and without_hashes.rstrip().endswith(body)
     ):
@@ -301,7 +314,7 @@ def _find_content_column(row: str, tail: str, block: Block) -> int:
     return len(row) - len(body) - (len(tail) - len(tail.lstrip()))
 
 
-def _estimate_row_cost(row: str) -> float:
+def _estimate_row_parsing_cost(row: str) -> float:
     """Return how much ``row`` counts towards :data:`MAX_WEIGHTED_LINES`."""
     if not row or row.isspace():
         return 1 / 8
@@ -309,7 +322,7 @@ def _estimate_row_cost(row: str) -> float:
     return max(1, len(nesting[0].split()) if nesting else 0) + row.count("|") / 4
 
 
-def _estimate_markup_cost(content: str) -> int:
+def _estimate_markup_parsing_cost(content: str) -> int:
     """Return how much ``content`` counts towards :data:`MAX_MARKUP_COST`."""
     slow_character_count = sum(map(content.count, ("[", "<", "![")))
     return (
@@ -317,7 +330,7 @@ def _estimate_markup_cost(content: str) -> int:
     )
 
 
-def _find_unused_rules(text: str) -> tuple[str, ...]:
+def _find_parser_rules_that_cannot_match(text: str) -> tuple[str, ...]:
     """Return the block rules that can match nowhere in a long text. markdown-it would try each of them
     several times per line.
     """

@@ -6,7 +6,7 @@ from itertools import groupby
 
 from bot.frozen import replace
 from bot.text.bot_address import find_line_bounds
-from bot.text.markdown.document import Block, Line
+from bot.text.markdown.document import BlockKind, VisibleLine
 
 _REPOSITORY_HEADER = re.compile(r"repo(?:sitory)?|d[ée]p[ôo]t", re.IGNORECASE)
 _ISSUE_HEADER = re.compile(r"(?:sub-?)?issues?|tickets?|prs?|pull requests?", re.IGNORECASE)
@@ -15,19 +15,21 @@ _DELIMITER_ROW = re.compile(r"\s*\|?[ :]*-[-:| ]*\r?$", re.MULTILINE)
 """Matches the row of dashes below a table's header."""
 
 
-def attach_repositories_to_cells(lines: Sequence[Line], source: str) -> Iterator[Line]:
+def attach_repositories_to_cells(
+    lines: Sequence[VisibleLine], source: str
+) -> Iterator[VisibleLine]:
     """Yield ``lines``, giving each cell in a table's issue column the ``repository`` that its row names in
     another column.
     """
     if not any(
-        line.block is Block.CELL and _REPOSITORY_HEADER.fullmatch(line.text) for line in lines
+        line.block is BlockKind.CELL and _REPOSITORY_HEADER.fullmatch(line.text) for line in lines
     ):
         yield from lines
         return
     header: dict[int, str] = {}
     for (start, end), row in groupby(lines, lambda line: find_line_bounds(source, line.start)):
         cells = [(source.count("|", start, cell.start), cell) for cell in row]
-        if cells[0][1].block is not Block.CELL:
+        if cells[0][1].block is not BlockKind.CELL:
             header = {}
         elif _DELIMITER_ROW.match(source, end):
             header = {column: cell.text for column, cell in cells}

@@ -7,10 +7,10 @@ from markdown_it import MarkdownIt
 
 def strip_markdown(markdown: str) -> str:
     """Convert Markdown to plain text. Links keep their words and lose their URL, and each paragraph becomes a line."""
-    return "".join(_list_text_fragments(markdown)).strip()
+    return "".join(_list_plain_text_fragments(markdown)).strip()
 
 
-def _list_text_fragments(markdown: str) -> Iterator[str]:
+def _list_plain_text_fragments(markdown: str) -> Iterator[str]:
     for block in MarkdownIt().parse(markdown):
         yield {"list_item_open": "• ", "fence": block.content}.get(block.type, "")
         for token in block.children or ():

@@ -8,7 +8,7 @@ from bot.text.markdown.reader import MAX_SOURCE_CHARS
 _FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
 
 
-def unfence_tasklists(source: str) -> tuple[str, list[tuple[int, int]]]:
+def blank_out_tasklist_fences(source: str) -> tuple[str, list[tuple[int, int]]]:
     """Return ``source`` with the fences of its ``[tasklist]`` blocks replaced by spaces, and the offsets of
     these blocks.
     """
@@ -16,7 +16,7 @@ def unfence_tasklists(source: str) -> tuple[str, list[tuple[int, int]]]:
     if "[tasklist]" not in source:
         return source, blocks
     characters = [*source]
-    for opening, closing in find_fences(source):
+    for opening, closing in find_code_fence_pairs(source):
         if opening[2].strip() == "[tasklist]":
             blocks.append((opening.start(), closing.end()))
             for fence in (opening, closing):
@@ -24,7 +24,7 @@ def unfence_tasklists(source: str) -> tuple[str, list[tuple[int, int]]]:
     return "".join(characters) if blocks else source, blocks
 
 
-def find_fences(source: str) -> Iterator[tuple[re.Match[str], re.Match[str]]]:
+def find_code_fence_pairs(source: str) -> Iterator[tuple[re.Match[str], re.Match[str]]]:
     """Yield the opening and the closing fence of each code block. Group 2 of the opening fence is the block's
     language.
     """

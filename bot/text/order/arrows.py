@@ -23,7 +23,7 @@ _COMMA_BETWEEN_CHAINS = re.compile(r"([→>►⇒] ?[\w/#.-]+),(?= [\w/#.-]+ ?(?
 _CLAUSE_END = re.compile(r"[:;.](?: |$)")
 
 
-def read_arrows(
+def read_order_from_arrows(
     text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, about_order: bool
 ) -> Iterator[OrderPair]:
     """Yield the earlier and the later work for each arrow in ``text``. Bare numbers count only if the text is
@@ -43,17 +43,19 @@ def read_arrows(
     for index, arrow in enumerate(arrows):
         before = text[begins[index] : ends[index]]
         after = text[begins[index + 1] : ends[index + 1]]
-        preceding_work = _find_trailing_work(
+        preceding_work = _find_work_named_before_arrow(
             before, names, nearby_section, allow_bare_names=about_order, strict=is_strict
         )
         # A chain goes on through a step that names no work: "#2 → review → #3".
         left = preceding_work or (() if is_strict or _CLAUSE_END.search(before) else left)
-        right = _find_leading_work(after, names, nearby_section, allow_bare_names=about_order)
+        right = _find_work_named_after_arrow(
+            after, names, nearby_section, allow_bare_names=about_order
+        )
         if left and right:
             yield (right, left) if arrow["back"] else (left, right)
 
 
-def _find_trailing_work(
+def _find_work_named_before_arrow(
     text: str,
     names: WorkNameIndex,
     nearby_section: PlanSection | None,
@@ -64,7 +66,7 @@ def _find_trailing_work(
     """Find the work that ``text`` ends with."""
     groups = [
         group
-        for group in names.find_name_groups(text, nearby_section)
+        for group in names.find_work_name_groups(text, nearby_section)
         if allow_bare_names or not group.is_bare
     ]
     if groups and (_ONLY_PUNCTUATION if strict else _REMARK_BEFORE_ARROW).fullmatch(
@@ -74,13 +76,13 @@ def _find_trailing_work(
     return () if strict else names.find_work_by_title(_CLAUSE_END.split(text)[-1])
 
 
-def _find_leading_work(
+def _find_work_named_after_arrow(
     text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, allow_bare_names: bool
 ) -> OrderNodes:
     """Find the work that ``text`` begins with."""
     groups = [
         group
-        for group in names.find_name_groups(text, nearby_section)
+        for group in names.find_work_name_groups(text, nearby_section)
         if allow_bare_names or not group.is_bare
     ]
     if groups:

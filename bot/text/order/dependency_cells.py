@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
-from bot.text.order.sections import Passage
+from bot.text.order.sections import LineOrCellPassage
 
 _FILE = re.compile(r"(?<![\w.-])[\w-][\w.-]{0,100}\.[A-Za-z]\w{0,7}\b")
 _PATH = re.compile(rf"(?:[\w.-]{{1,100}}/){{0,12}}{_FILE.pattern}")
@@ -22,7 +22,7 @@ def split_dependency_cell(words: str) -> list[str]:
 class DependencyCellReader:
     """Resolves the words in a table's column of dependencies to the work that they name."""
 
-    def __init__(self, names: WorkNameIndex, passages: Sequence[Passage]) -> None:
+    def __init__(self, names: WorkNameIndex, passages: Sequence[LineOrCellPassage]) -> None:
         self._names = names
         self._paths_by_file_name = defaultdict[str, list[tuple[str, int]]](list)
         """For each file name, the paths that end in it, each with the index of the entry whose title has that path."""
@@ -32,7 +32,7 @@ class DependencyCellReader:
                 for path in _PATH.findall(passage.text):
                     self._paths_by_file_name[path.rpartition("/")[2]].append((path, position))
 
-    def read_order_pairs(self, passage: Passage) -> Iterator[OrderPair]:
+    def read_order_pairs(self, passage: LineOrCellPassage) -> Iterator[OrderPair]:
         """Yield a pair of earlier and later work for each dependency that the cell ``passage`` lists.
 
         A cell that offers a choice with "or" gives none.
@@ -45,15 +45,15 @@ class DependencyCellReader:
             if nodes and position not in nodes:
                 yield nodes, (position,)
 
-    def _resolve_dependency(self, words: str, passage: Passage) -> OrderNodes:
+    def _resolve_dependency(self, words: str, passage: LineOrCellPassage) -> OrderNodes:
         """Return the work that ``words`` name, by a leading name such as ``A1``, or else by a file or a title."""
         if "#" not in words and not _PATH.fullmatch(words):
-            groups = self._names.find_name_groups(words, passage.section)
+            groups = self._names.find_work_name_groups(words, passage.section)
             if groups and groups[0].begin == 0 and not groups[0].is_bare:
                 return groups[0].nodes
-        return self.find_by_file_or_title(words, passage)
+        return self.find_rows_by_file_or_title(words, passage)
 
-    def find_by_file_or_title(self, words: str, passage: Passage) -> OrderNodes:
+    def find_rows_by_file_or_title(self, words: str, passage: LineOrCellPassage) -> OrderNodes:
         """Return the rows that ``words`` name, either as the path of a file in their title or as their whole title."""
         position = passage.section.entry
         if position is None or not words or "#" in words:

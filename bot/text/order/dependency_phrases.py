@@ -4,54 +4,60 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.names import NameGroup, OrderNodes, OrderPair, WorkNameIndex, read_section_label
-from bot.text.order.sections import Passage, PlanSection
+from bot.text.order.names import (
+    OrderNodes,
+    OrderPair,
+    WorkNameGroup,
+    WorkNameIndex,
+    read_section_kind_and_number,
+)
+from bot.text.order.sections import LineOrCellPassage, PlanSection
 
 
-def compile_wrapped_pattern(pattern: str) -> re.Pattern[str]:
+def compile_line_wrapped_regex(pattern: str) -> re.Pattern[str]:
     """Compile a pattern that ignores case, and may be wrapped over several lines."""
     return re.compile(re.sub(r"\n *", "", pattern), re.IGNORECASE)
 
 
-AFTER_PHRASE = compile_wrapped_pattern(
+AFTER_PHRASE = compile_line_wrapped_regex(
     r"""\b(?:after|once|follows|depend(?:s|ent)?(?:[ -]on| de| du| des)?|depend[ae]nc(?:y|ies|es?)|deps|requires?|needs?
     |(?:blocked|gated)[ -](?:by|on|until)|wait(?:s|ing)? (?:for|on|until)|(?:builds?|relies|rely) on
     |prerequis(?:ites?)?(?! for| pour)
     |(?:starts?|begins?) when|apres|une fois|necessite(?:nt)?|requiert|attend(?:ent)?|bloquee?s? par)\b"""
 )
-_BEFORE_PHRASE = compile_wrapped_pattern(
+_BEFORE_PHRASE = compile_line_wrapped_regex(
     r"""\b(?:before|(?:un)?blocks?|unlocks?|gates|precedes?|prerequis(?:ites?)? (?:for|pour)
     |avant|(?:de)?bloque(?:nt)?)\b"""
 )
-_ORDER_PHRASE = compile_wrapped_pattern(
+_ORDER_PHRASE = compile_line_wrapped_regex(
     rf"""(?:(?P<after>{AFTER_PHRASE.pattern})|{_BEFORE_PHRASE.pattern})
     [ :({{]*(?:(?:the|all|both|of|completion|starting|commencer|la|le|les|que|fin|de) |l['’])*"""
 )
-_NOT_UNTIL = compile_wrapped_pattern(
+_NOT_UNTIL = compile_line_wrapped_regex(
     r"""\b(?:(?:(?:do|does|can|must|should|will) ?(?:not|n?['’]t)|never) (?:be )?(?:start(?:ed)?|begin|merged?|land)
     |ne (?:peut |peuvent |doit |doivent )?(?:pas )?(?:commenc|demarr|fusionn)\w+(?: pas)?)
     (?P<work>(?: [^ ,;]{1,40}){0,3}?) (?:until|before|avant|qu['’]apres)\b"""
 )
 """Matches "do not start A2 until", which says "A2 after"."""
-_THEN_START = compile_wrapped_pattern(
+_THEN_START = compile_line_wrapped_regex(
     r"""^(?P<first>\W*(?:after|apres) [^,]{0,80}[0-9]), (?P<work>[^,]{0,80}[0-9])
     (?= (?:(?:can|may|will|peut|peuvent) )?(?:start|begin|be started|commenc|demarr))"""
 )
 """Matches "After A1, A2 can start", whose comma does not join a list."""
-_TRAILING_NEGATION = compile_wrapped_pattern(
+_TRAILING_NEGATION = compile_line_wrapped_regex(
     r"(?:\b(?:not|no|never|without|ne|sans|pas|ideally|maybe)\b|n['’]t)[^,;:.()]{0,20}$"
 )
-_TEXT_AFTER_ENTRY_NUMBER = compile_wrapped_pattern(
+_TEXT_AFTER_ENTRY_NUMBER = compile_line_wrapped_regex(
     r" ?(?:$|[,;.)(—–]|(?:is|are|has|lands|est|sont)\b)"
 )
 """Matches what may follow a bare number that names an entry. The number in "After 2 days" names none."""
-_OPTIONAL_ORDER = compile_wrapped_pattern(
+_OPTIONAL_ORDER = compile_line_wrapped_regex(
     r"\b(?:can|may|could|peut|peuvent) (?!not )[^,;]{0,30}\b(?:before|avant)\b|before or after|avant ou apres"
 )
-_RELATIVE_CLAUSE_START = compile_wrapped_pattern(r" |,? (?:which|qui) ")
-_OR_SEPARATOR = compile_wrapped_pattern(r",? (?:or|ou)\b")
+_RELATIVE_CLAUSE_START = compile_line_wrapped_regex(r" |,? (?:which|qui) ")
+_OR_SEPARATOR = compile_line_wrapped_regex(r",? (?:or|ou)\b")
 SENTENCE_END = compile_lazily(r"(?<=[.;?]) ")
-_SEPARATOR_BEFORE_NEW_SUBJECT = compile_wrapped_pattern(
+_SEPARATOR_BEFORE_NEW_SUBJECT = compile_line_wrapped_regex(
     rf"(?<=[0-9])(?:,|,? (?:and|et)) (?=(?:\w+ )?\S*[0-9] (?:{AFTER_PHRASE.pattern}|before|avant|blocks))"
 )
 """Matches the end of a clause that already has its relation, as in "A2 needs A1, A4 needs A3", but not "A2
@@ -65,13 +71,15 @@ def may_state_dependency(text: str) -> bool:
     return bool(_ORDER_PHRASE.search(text) or _NOT_UNTIL.search(text))
 
 
-def read_dependency_phrases(passage: Passage, names: WorkNameIndex) -> Iterator[OrderPair]:
+def read_dependency_phrases(
+    passage: LineOrCellPassage, names: WorkNameIndex
+) -> Iterator[OrderPair]:
     """Yield a pair of earlier and later work for each phrase in ``passage`` that puts work before or after
     other work.
     """
-    for sentence in _list_assertive_clauses(passage):
+    for sentence in _list_clauses_except_questions_and_permissions(passage):
         relations = [*_ORDER_PHRASE.finditer(sentence)]
-        groups = names.find_name_groups(sentence, passage.section) if relations else []
+        groups = names.find_work_name_groups(sentence, passage.section) if relations else []
         for relation in relations:
             object_group = next((group for group in groups if group.begin == relation.end()), None)
             if object_group is None or _TRAILING_NEGATION.search(sentence, 0, relation.start()):
@@ -81,7 +89,9 @@ def read_dependency_phrases(passage: Passage, names: WorkNameIndex) -> Iterator[
             )
             if is_amount or _OR_SEPARATOR.match(sentence, object_group.end):
                 continue
-            subject = _find_subject(passage, sentence, relations, relation, groups)
+            subject = _find_work_that_is_subject_of_phrase(
+                passage, sentence, relations, relation, groups
+            )
             if subject:
                 yield (
                     (object_group.nodes, subject)
@@ -91,26 +101,31 @@ def read_dependency_phrases(passage: Passage, names: WorkNameIndex) -> Iterator[
 
 
 def find_dependencies_on_missing_tasks(
-    passage: Passage, names: WorkNameIndex
+    passage: LineOrCellPassage, names: WorkNameIndex
 ) -> Iterator[tuple[OrderNodes, str]]:
     """Yield the work that is said to wait for a task which the plan lacks, together with the name of that task."""
-    for sentence in _list_assertive_clauses(passage):
+    for sentence in _list_clauses_except_questions_and_permissions(passage):
         relations = [*_ORDER_PHRASE.finditer(sentence)]
         for relation in relations:
             if not relation["after"] or _TRAILING_NEGATION.search(sentence, 0, relation.start()):
                 continue
-            for name in names.list_missing_task_ids(sentence, relation.end()):
-                if not name["bare"] or _is_dotted_id(name):
-                    groups = names.find_name_groups(sentence, passage.section)
-                    yield _find_subject(passage, sentence, relations, relation, groups), name[0]
+            for name in names.list_ids_of_nonexistent_tasks(sentence, relation.end()):
+                if not name["bare"] or _is_dotted_task_number(name):
+                    groups = names.find_work_name_groups(sentence, passage.section)
+                    yield (
+                        _find_work_that_is_subject_of_phrase(
+                            passage, sentence, relations, relation, groups
+                        ),
+                        name[0],
+                    )
 
 
-def _is_dotted_id(name: re.Match[str]) -> bool:
+def _is_dotted_task_number(name: re.Match[str]) -> bool:
     """Return whether a bare number is an ID such as ``2.1``, and not an amount."""
     return "." in name[0] and bool(_TEXT_AFTER_ENTRY_NUMBER.match(name.string, name.end()))
 
 
-def _list_assertive_clauses(passage: Passage) -> Iterator[str]:
+def _list_clauses_except_questions_and_permissions(passage: LineOrCellPassage) -> Iterator[str]:
     """Yield the clauses of ``passage``, except questions and those that only permit an order ("may start before")."""
     for sentence in _split_clauses(_NOT_UNTIL.sub(r"\g<work> after", passage.text)):
         if not (sentence.endswith("?") or _OPTIONAL_ORDER.search(sentence)):
@@ -128,12 +143,12 @@ def _split_clauses(text: str) -> Iterator[str]:
         yield sentence[begin:]
 
 
-def _find_subject(
-    passage: Passage,
+def _find_work_that_is_subject_of_phrase(
+    passage: LineOrCellPassage,
     sentence: str,
     relations: Sequence[re.Match[str]],
     relation: re.Match[str],
-    groups: Sequence[NameGroup],
+    groups: Sequence[WorkNameGroup],
 ) -> OrderNodes:
     """Return the work that is the subject of ``relation``: the line's own work, a name beside it, or the
     enclosing entry or phase.
@@ -161,7 +176,7 @@ def _find_subject(
             return group.nodes
     section: PlanSection | None = passage.section
     while section and not (
-        section.entry is not None or (section.work and read_section_label(section))
+        section.entry is not None or (section.work and read_section_kind_and_number(section))
     ):
         section = section.parent
     return tuple(section.work) if section else ()

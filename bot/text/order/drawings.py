@@ -31,7 +31,9 @@ _REMARK_AFTER_NAME = re.compile(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
 """Matches the words after a name, which belong to the same node."""
 
 
-def read_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
+def read_order_from_ascii_drawing(
+    rows: Sequence[str], names: WorkNameIndex
+) -> Iterator[tuple[int, OrderPair]]:
     """Yield the earlier and later work that each drawn line across several rows connects, with the index of
     its last row.
 
@@ -40,7 +42,7 @@ def read_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[in
     rows = [re.sub(r"(?<!\S)v(?!\S)", "▼", row) for row in rows]
     if not any(map(_ARROWHEAD.search, rows)) or any(map(_BACKWARD_ARROWHEAD.search, rows)):
         return
-    work_by_cell = _locate_work(rows, names)
+    work_by_cell = _map_grid_cells_to_named_work(rows, names)
     strokes = {
         (index, column): sign
         for index, row in enumerate(rows)
@@ -55,8 +57,8 @@ def read_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[in
         earlier: list[OrderNode] = []
         later: list[OrderNode] = []
         reached_rows = set[int]()
-        for cell, step in _trace_line_ends(start, strokes, visited):
-            if nodes := _find_work_at_line_end(cell, step, work_by_cell):
+        for cell, step in _follow_drawn_line_to_its_ends(start, strokes, visited):
+            if nodes := _find_work_at_end_of_drawn_line(cell, step, work_by_cell):
                 if step in (_UP, _LEFT):
                     earlier.extend(nodes)
                 else:
@@ -66,12 +68,14 @@ def read_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[in
             yield max(reached_rows), (tuple(earlier), tuple(later))
 
 
-def _locate_work(rows: Sequence[str], names: WorkNameIndex) -> dict[GridPoint, OrderNodes]:
+def _map_grid_cells_to_named_work(
+    rows: Sequence[str], names: WorkNameIndex
+) -> dict[GridPoint, OrderNodes]:
     """Map each cell of the drawing that a name occupies to the work that the name means."""
     work_by_cell: dict[GridPoint, OrderNodes] = {}
     for index, row in enumerate(rows):
         for words in re.finditer(r"\S+(?: \S+)*", row):  # Two blanks separate columns.
-            for group in names.find_name_groups(words[0]):
+            for group in names.find_work_name_groups(words[0]):
                 remark = _REMARK_AFTER_NAME.match(words[0], group.end)
                 columns = range(group.begin, remark.end() if remark else group.end)
                 if not group.is_bare:
@@ -81,7 +85,7 @@ def _locate_work(rows: Sequence[str], names: WorkNameIndex) -> dict[GridPoint, O
     return work_by_cell
 
 
-def _trace_line_ends(
+def _follow_drawn_line_to_its_ends(
     start: GridPoint, strokes: dict[GridPoint, str], visited: set[GridPoint]
 ) -> Iterator[tuple[GridPoint, GridPoint]]:
     """Follow the drawn line through ``start``, and yield the cell just beyond each of its ends with the step
@@ -104,7 +108,7 @@ def _trace_line_ends(
                 pending.append(cell)
 
 
-def _find_work_at_line_end(
+def _find_work_at_end_of_drawn_line(
     cell: GridPoint, step: GridPoint, work_by_cell: dict[GridPoint, OrderNodes]
 ) -> OrderNodes:
     """Return the work at the end of a drawn line. Neighbouring cells count too, since drawings are often off

@@ -11,12 +11,12 @@ _RANGE_SEPARATOR = re.compile(r"→|->|\.\.|\b(?:[àa]|to)\b")
 _MAX_RANGE_LENGTH = 50
 
 
-def expand_id_lists(text: str) -> str:
+def expand_abbreviated_id_lists(text: str) -> str:
     """Write out every ID of the abbreviated lists in ``text``, so that ``EPIC-02, 03`` becomes ``EPIC-02, EPIC-03``."""
-    return _ABBREVIATED_ID_LIST.sub(_expand_id_list, text)
+    return _ABBREVIATED_ID_LIST.sub(_expand_abbreviated_id_list, text)
 
 
-def _expand_id_list(id_list: re.Match[str]) -> str:
+def _expand_abbreviated_id_list(id_list: re.Match[str]) -> str:
     numbers = [int(id_list["first"])]
     for following in _NEXT_NUMBER.finditer(id_list["rest"]):
         number = int(following["number"])

@@ -10,16 +10,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from bot.text.entries import Outline
+from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.document import Document
+from bot.text.markdown.document import MarkdownDocument
 from bot.text.order.dependency_phrases import AFTER_PHRASE
-from bot.text.order.prerequisites import Prerequisites, read_prerequisites
+from bot.text.order.prerequisites import TaskPrerequisites, read_prerequisites
 from bot.text.plan.numbering import PHASE_NAME, STEP_NAME, TASK_TAG, read_task_number
-from bot.text.plan.places import PlacedLine
+from bot.text.plan.places import LineWithAncestors
 from bot.text.plan.steps import STATUS_MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
-from bot.text.relations import Grammar, normalize_words, strip_accents
+from bot.text.relations import GrammarSettings, normalize_words, strip_accents
 
 _PARALLEL_PHASE_WORDS = compile_lazily(r"\b(?:user story|parallel\w*|independ\w+|any ?time)\b")
 _USER_STORY = compile_lazily(r"\buser story\b")
@@ -60,7 +60,10 @@ class TaskOrder:
 
 
 def infer_task_order(
-    document: Document, grammar: Grammar, outline: Outline, places: Sequence[PlacedLine]
+    document: MarkdownDocument,
+    grammar: GrammarSettings,
+    outline: PlanOutline,
+    places: Sequence[LineWithAncestors],
 ) -> TaskOrder:
     """Return the dependencies that a plan states for its tasks, and those that its phases and numbers imply."""
     return _TaskOrderBuilder(outline, places).build(
@@ -68,7 +71,7 @@ def infer_task_order(
     )
 
 
-def find_enclosing_phase(place: PlacedLine) -> PlacedLine | None:
+def find_enclosing_phase(place: LineWithAncestors) -> LineWithAncestors | None:
     """Return the outermost heading or label such as "Phase 2" that ``place`` is under, or None.
 
     The title of the whole text is returned only if no other heading or label names a phase.
@@ -84,7 +87,7 @@ def find_enclosing_phase(place: PlacedLine) -> PlacedLine | None:
 class _TaskOrderBuilder:
     """Builds the ``TaskOrder`` of one plan."""
 
-    def __init__(self, outline: Outline, places: Sequence[PlacedLine]) -> None:
+    def __init__(self, outline: PlanOutline, places: Sequence[LineWithAncestors]) -> None:
         self._places = places
         self._order = TaskOrder()
         self._ordered_groups: list[set[int]] = []
@@ -93,21 +96,21 @@ class _TaskOrderBuilder:
         starts = {entry.start for entry in outline.entries if not entry.goal or entry.step}
         self._tasks = [place for place in places if place.line.start in starts]
         self._has_tags = any(TASK_TAG.search(task.line.text) for task in self._tasks)
-        self._tasks_by_phase = defaultdict[PlacedLine | None, list[PlacedLine]](list)
+        self._tasks_by_phase = defaultdict[LineWithAncestors | None, list[LineWithAncestors]](list)
         for task in self._tasks:
             self._tasks_by_phase[find_enclosing_phase(task)].append(task)
 
-    def build(self, prerequisites_by_start: Mapping[int, Prerequisites]) -> TaskOrder:
+    def build(self, prerequisites_by_start: Mapping[int, TaskPrerequisites]) -> TaskOrder:
         self._record_prerequisites(prerequisites_by_start)
-        self._order_phases()
+        self._make_phases_wait_for_earlier_phases()
         for phase, tasks in self._tasks_by_phase.items():
-            for batches in self._list_sequences(phase, tasks):
+            for batches in self._list_implied_task_sequences(phase, tasks):
                 for earlier, later in pairwise(batches):
                     self._add_implied_order(earlier, later)
-        self._record_missing_phases()
+        self._record_dependencies_on_missing_phases()
         return self._order
 
-    def _record_stated_order(self, outline: Outline) -> None:
+    def _record_stated_order(self, outline: PlanOutline) -> None:
         for ordering in outline.order:
             earlier = {
                 outline.entries[node].start for node in ordering.earlier if isinstance(node, int)
@@ -119,7 +122,9 @@ class _TaskOrderBuilder:
             for start in later - earlier:
                 self._order.stated[start] |= earlier - later
 
-    def _record_prerequisites(self, prerequisites_by_start: Mapping[int, Prerequisites]) -> None:
+    def _record_prerequisites(
+        self, prerequisites_by_start: Mapping[int, TaskPrerequisites]
+    ) -> None:
         for start, prerequisites in prerequisites_by_start.items():
             rows = prerequisites.rows
             if prerequisites.all_above:
@@ -134,7 +139,7 @@ class _TaskOrderBuilder:
         for start in later:
             self._order.usual[start].update(earlier[-_MAX_PREDECESSORS:])
 
-    def _order_phases(self) -> None:
+    def _make_phases_wait_for_earlier_phases(self) -> None:
         """Make each phase wait for all earlier phases.
 
         A user story that follows another one, and a phase whose title says that it is parallel, run beside
@@ -153,7 +158,7 @@ class _TaskOrderBuilder:
                 earlier_tasks = earlier_tasks + parallel_tasks
                 parallel_tasks = []
             starts = [task.line.start for task in tasks]
-            if self._has_tags or not self._has_stated_phase_order(phase, starts):
+            if self._has_tags or not self._has_explicit_phase_dependency(phase, starts):
                 self._add_implied_order(
                     earlier_tasks,
                     [task.line.start for task in tasks if not _has_dependency_column(task)],
@@ -161,15 +166,15 @@ class _TaskOrderBuilder:
             parallel_tasks += starts
             follows_story = is_story
 
-    def _has_stated_phase_order(self, phase: PlacedLine, starts: TaskBatch) -> bool:
+    def _has_explicit_phase_dependency(self, phase: LineWithAncestors, starts: TaskBatch) -> bool:
         """Return whether the plan explicitly says what the whole phase waits for."""
         may_concern_phase = len(starts) > 1 or bool(
             AFTER_PHRASE.search(strip_accents(phase.line.text))
         )
         return may_concern_phase and any(group.issuperset(starts) for group in self._ordered_groups)
 
-    def _list_sequences(
-        self, phase: PlacedLine | None, tasks: Sequence[PlacedLine]
+    def _list_implied_task_sequences(
+        self, phase: LineWithAncestors | None, tasks: Sequence[LineWithAncestors]
     ) -> Iterator[list[TaskBatch]]:
         """Yield the sequences that tags or numbers imply among the tasks of one phase. A list that states its
         own dependencies has none.
@@ -177,7 +182,7 @@ class _TaskOrderBuilder:
         if self._has_tags:
             yield _batch_parallel_tasks(tasks)
             return
-        tasks_by_title = defaultdict[PlacedLine | None, list[PlacedLine]](list)
+        tasks_by_title = defaultdict[LineWithAncestors | None, list[LineWithAncestors]](list)
         for task in tasks:
             words = STATUS_MARK.sub("", task.line.text)
             is_numbered = read_task_number(words) or STEP_NAME.match(words)
@@ -195,7 +200,7 @@ class _TaskOrderBuilder:
             ):
                 yield [[start] for start in starts]
 
-    def _record_missing_phases(self) -> None:
+    def _record_dependencies_on_missing_phases(self) -> None:
         """Record the tasks that wait for a phase which the plan lacks, and make them wait for all earlier
         phases instead.
 
@@ -220,7 +225,7 @@ class _TaskOrderBuilder:
             earlier_tasks += (task.line.start for task in tasks if phase)
 
     def _list_required_phase_names(
-        self, task: PlacedLine, phase: PlacedLine | None
+        self, task: LineWithAncestors, phase: LineWithAncestors | None
     ) -> Iterator[str]:
         """Yield the names of the phases that ``task``, or the heading of its phase, says it waits for."""
         for words in self._order.unclear[task.line.start]:
@@ -229,14 +234,14 @@ class _TaskOrderBuilder:
             yield from _PHASE_DEPENDENCY.findall(strip_accents(place.line.text))
 
 
-def _has_dependency_column(task: PlacedLine) -> bool:
+def _has_dependency_column(task: LineWithAncestors) -> bool:
     """Return whether ``task`` is a row of a table with a column of dependencies. That column says all that
     the task waits for.
     """
     return any(map(is_dependency_column, task.header))
 
 
-def _batch_parallel_tasks(tasks: Sequence[PlacedLine]) -> list[TaskBatch]:
+def _batch_parallel_tasks(tasks: Sequence[LineWithAncestors]) -> list[TaskBatch]:
     """Split ``tasks`` into consecutive batches. Neighbouring tasks that are tagged ``[P]`` share a batch and
     run in parallel.
     """

@@ -25,37 +25,40 @@ _NON_ORDERING_LABEL = re.compile(
 _ISSUE_NUMBER_KEY = re.compile(r"(?i:i|issue|n)?_?([0-9]+)")
 
 
-def read_flowchart(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
+def read_order_from_flowchart(
+    rows: Sequence[str], names: WorkNameIndex
+) -> Iterator[tuple[int, OrderPair]]:
     """Yield the earlier and later work of each edge, with the index of the edge's row. Other kinds of
     diagrams state no order.
     """
     if not any(map(_FLOWCHART.match, rows)):
         return
     labels = {node[1]: node[2] for row in rows for node in _NODE.finditer(row)}
-    members = _read_subgraphs(rows)
+    members = _read_subgraph_members(rows)
 
     @cache
-    def find_work(key: str) -> OrderNodes:
+    def find_work_for_node_key(key: str) -> OrderNodes:
         inner = (
-            _resolve_node(member, labels.get(member, ""), names) for member in members.get(key, ())
+            _resolve_node_to_plan_work(member, labels.get(member, ""), names)
+            for member in members.get(key, ())
         )
-        return tuple(chain(*inner)) or _resolve_node(key, labels.get(key, ""), names)
+        return tuple(chain(*inner)) or _resolve_node_to_plan_work(key, labels.get(key, ""), names)
 
     earlier_keys = defaultdict[str, dict[str, int]](dict)
     for index, earlier, later in islice(_read_edges(rows), MAX_EDGES):
         earlier_keys[later].setdefault(earlier, index)
-    for later in filter(find_work, earlier_keys):
+    for later in filter(find_work_for_node_key, earlier_keys):
         pending = [*earlier_keys[later].items()]
         visited = {later}
         for key, index in pending:
-            if key not in visited and find_work(key):
-                yield index, (find_work(key), find_work(later))
+            if key not in visited and find_work_for_node_key(key):
+                yield index, (find_work_for_node_key(key), find_work_for_node_key(later))
             elif key not in visited:  # The order passes through a node that names no work.
                 pending += ((earlier, index) for earlier in earlier_keys.get(key, ()))
             visited.add(key)
 
 
-def _read_subgraphs(rows: Sequence[str]) -> dict[str, list[str]]:
+def _read_subgraph_members(rows: Sequence[str]) -> dict[str, list[str]]:
     """Return the keys of the nodes in each subgraph. An edge to or from a subgraph applies to all of its nodes."""
     members: dict[str, dict[str, None]] = {}
     enclosing: list[str] = []
@@ -88,16 +91,16 @@ def _read_edges(rows: Sequence[str]) -> Iterator[tuple[int, str, str]]:
                     yield index, earlier.strip(), later.strip()
 
 
-def _resolve_node(key: str, label: str, names: WorkNameIndex) -> OrderNodes:
+def _resolve_node_to_plan_work(key: str, label: str, names: WorkNameIndex) -> OrderNodes:
     """Return the work that a node means, trying a name in its label, then the label as a title, and then the
     node's key.
     """
-    for group in names.find_name_groups(label.replace("#35;", "#")):
+    for group in names.find_work_name_groups(label.replace("#35;", "#")):
         if not group.is_bare:
             return group.nodes
     if nodes := names.find_work_by_title(label or key):
         return nodes
-    groups = names.find_name_groups(key)
+    groups = names.find_work_name_groups(key)
     if not groups and (number := _ISSUE_NUMBER_KEY.fullmatch(key)):
-        groups = names.find_name_groups(f"#{number[1]}")
+        groups = names.find_work_name_groups(f"#{number[1]}")
     return groups[0].nodes if groups else ()

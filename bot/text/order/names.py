@@ -9,9 +9,9 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from bot.text.entries import OrderNode
-from bot.text.mentions import Mention, parse_reference
+from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.order.sections import PlanSection
-from bot.text.relations import Grammar, normalize_words
+from bot.text.relations import GrammarSettings, normalize_words
 
 PHASE_WORDS = "phase|wave|stage|track|milestone|sprint|batch|lot|vague|jalon"
 _STEP_WORDS = "step|task|row|item|etape|tache|ligne"
@@ -48,7 +48,7 @@ for a bare number.
 
 
 @dataclass(frozen=True, slots=True)
-class NameGroup:
+class WorkNameGroup:
     """A list of names at ``text[begin:end]``, such as "A1, A2 and #7", with the work that they mean."""
 
     nodes: OrderNodes
@@ -58,7 +58,7 @@ class NameGroup:
     """Whether the first name is a bare number or letter, which may mean anything."""
 
 
-def read_section_label(section: PlanSection) -> SectionLabel | None:
+def read_section_kind_and_number(section: PlanSection) -> SectionLabel | None:
     """Return the label that the title of ``section`` begins with, such as "Phase 2" or "A1", or None."""
     before = _BEFORE_LABEL.match(section.title)
     name = WORK_NAME.match(section.title, before.end() if before else 0)
@@ -66,16 +66,16 @@ def read_section_label(section: PlanSection) -> SectionLabel | None:
         return None
     if name["bare"] and not _AFTER_BARE_LABEL.match(section.title, name.end()):
         return ("", name["bare"]) if "." in name["bare"] else None
-    return _convert_match_to_label(name)
+    return _extract_kind_and_number(name)
 
 
-def _convert_match_to_label(name: re.Match[str]) -> SectionLabel:
+def _extract_kind_and_number(name: re.Match[str]) -> SectionLabel:
     kind = (name["kind"] or "").lower()
     number = name["nth"] or name["code"] or name["bare"]
     return "" if re.fullmatch(_STEP_WORDS, kind) else kind, number
 
 
-def _to_label_series(label: SectionLabel) -> SectionLabel:
+def _mask_label_number(label: SectionLabel) -> SectionLabel:
     """Reduce ``label`` to what all labels of its series share, so that ``T001`` and ``T14`` give the same result."""
     return label[0], re.sub(r"[0-9]+[a-z]?", "0", label[1])
 
@@ -87,7 +87,7 @@ def _normalize_title(title: str) -> str:
 class WorkNameIndex:
     """Looks up the work that the names in one plan mean."""
 
-    def __init__(self, sections: Sequence[PlanSection], grammar: Grammar) -> None:
+    def __init__(self, sections: Sequence[PlanSection], grammar: GrammarSettings) -> None:
         self._grammar = grammar
         self._sections_by_label = defaultdict[SectionLabel, list[PlanSection]](list)
         self._auto_numbered_sections = set[PlanSection]()
@@ -97,15 +97,15 @@ class WorkNameIndex:
                 continue
             title = _normalize_title(section.title)
             self._sections_by_title[title].append(section)
-            if own_label := read_section_label(section):
+            if own_label := read_section_kind_and_number(section):
                 self._sections_by_title[
                     title.partition(_normalize_title(own_label[1]))[2].strip()
                 ].append(section)
-            for label in {read_section_label(section), ("", section.number)}:
+            for label in {read_section_kind_and_number(section), ("", section.number)}:
                 if label and label[1]:
                     self._sections_by_label[label].append(section)
 
-    def add_label(self, label: SectionLabel, section: PlanSection) -> None:
+    def add_section_alias(self, label: SectionLabel, section: PlanSection) -> None:
         """Register ``label`` as a further name of ``section``."""
         self._sections_by_label[label].append(section)
 
@@ -123,7 +123,7 @@ class WorkNameIndex:
             entries = [child for child in entries[0].children if child.work]
         if not all(entry.is_list_entry_or_row for entry in entries):
             return
-        if not any(entry.number or read_section_label(entry) for entry in entries):
+        if not any(entry.number or read_section_kind_and_number(entry) for entry in entries):
             for number, entry in enumerate(entries, first_number):
                 self._sections_by_label.setdefault(("", str(number)), [entry])
 
@@ -135,14 +135,14 @@ class WorkNameIndex:
         sections = self._sections_by_title.get(title, []) if title else []
         return tuple(sections[0].work) if len(sections) == 1 else ()
 
-    def find_name_groups(
+    def find_work_name_groups(
         self, text: str, nearby_section: PlanSection | None = None
-    ) -> list[NameGroup]:
+    ) -> list[WorkNameGroup]:
         """Return the lists of names in ``text``, each with the work that it means.
 
         A number that occurs in several of the plan's lists means the entry beside ``nearby_section``.
         """
-        groups: list[NameGroup] = []
+        groups: list[WorkNameGroup] = []
         kind = ""
         for name in WORK_NAME.finditer(text):
             previous_group = groups[-1] if groups else None
@@ -152,48 +152,50 @@ class WorkNameIndex:
                 is_range or _LIST_SEPARATOR.fullmatch(gap)
             )
             if not (is_joined and name["bare"]):  # In "phases 1 and 2", the kind carries over.
-                kind = _convert_match_to_label(name)[0]
+                kind = _extract_kind_and_number(name)[0]
             nodes = self._resolve_name(name, kind, nearby_section)
             if nodes and previous_group and is_joined:
                 between = (
-                    _list_nodes_in_range(previous_group.nodes[-1], nodes[0]) if is_range else ()
+                    _list_work_between_range_ends(previous_group.nodes[-1], nodes[0])
+                    if is_range
+                    else ()
                 )
                 joined = tuple(dict.fromkeys((*previous_group.nodes, *between, *nodes)))
-                groups[-1] = NameGroup(
+                groups[-1] = WorkNameGroup(
                     joined, previous_group.begin, name.end(), previous_group.is_bare
                 )
             elif nodes:
-                groups.append(NameGroup(nodes, name.start(), name.end(), bool(name["bare"])))
+                groups.append(WorkNameGroup(nodes, name.start(), name.end(), bool(name["bare"])))
         return groups
 
-    def list_missing_task_ids(self, text: str, begin: int) -> Iterator[re.Match[str]]:
+    def list_ids_of_nonexistent_tasks(self, text: str, begin: int) -> Iterator[re.Match[str]]:
         """Yield the names, in the list that starts at ``begin``, that look like the IDs of the plan's tasks
         but belong to no task.
         """
         name = WORK_NAME.match(text, begin)
         while name:
-            if not name["item"] and self._is_missing_task_id(_convert_match_to_label(name)):
+            if not name["item"] and self._is_id_of_nonexistent_task(_extract_kind_and_number(name)):
                 yield name
             separator = _LIST_SEPARATOR.match(text, name.end())
             name = WORK_NAME.match(text, separator.end()) if separator else None
 
-    def _is_missing_task_id(self, label: SectionLabel) -> bool:
+    def _is_id_of_nonexistent_task(self, label: SectionLabel) -> bool:
         if label[0] or label in self._sections_by_label:
             return False
         return (
             bool(_STANDARD_TASK_ID.fullmatch(label[1]))
-            or _to_label_series(label) in self._task_id_series
+            or _mask_label_number(label) in self._task_id_formats_in_use
         )
 
     @cached_property
-    def _task_id_series(self) -> set[SectionLabel]:
+    def _task_id_formats_in_use(self) -> set[SectionLabel]:
         """The series of IDs that the plan's tasks use.
 
         An ID in the title of the text, such as ``EPIC-03``, is left out, since it names the plan and not a
         task.
         """
         return {
-            _to_label_series(label)
+            _mask_label_number(label)
             for label, sections in self._sections_by_label.items()
             if any(section.level > 1 for section in sections)
         }
@@ -203,9 +205,9 @@ class WorkNameIndex:
     ) -> OrderNodes:
         """Return the item or the entries that ``name`` means, or nothing if it is unknown or ambiguous."""
         if name["item"]:
-            mention = parse_reference(name["item"], 0, self._grammar)
+            mention = parse_single_item_reference(name["item"], 0, self._grammar)
             return (mention,) if mention else ()
-        sections = self._sections_by_label.get((kind, _convert_match_to_label(name)[1]), [])
+        sections = self._sections_by_label.get((kind, _extract_kind_and_number(name)[1]), [])
         if len(sections) > _MAX_SECTIONS_PER_LABEL:
             return ()
         if len(sections) > 1 and not kind:
@@ -220,11 +222,11 @@ class WorkNameIndex:
         return tuple(position for section in sections for position in section.work)
 
 
-def _list_nodes_in_range(first: OrderNode, last: OrderNode) -> Sequence[OrderNode]:
+def _list_work_between_range_ends(first: OrderNode, last: OrderNode) -> Sequence[OrderNode]:
     """List the entries inside a range such as "A1–A4", or the items inside "#1–#4"."""
     if isinstance(first, int) and isinstance(last, int):
         return range(first + 1, last)
-    if isinstance(first, Mention) and isinstance(last, Mention):
+    if isinstance(first, ItemMention) and isinstance(last, ItemMention):
         numbers = range(first.number + 1, last.number)
         is_same_repository = last.to_target_key()[:2] == first.to_target_key()[:2]
         if is_same_repository and len(numbers) <= _MAX_RANGE_LENGTH:

@@ -7,9 +7,9 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from bot.text.entries import Outline
-from bot.text.markdown.document import Document
-from bot.text.mentions import Mention
+from bot.text.entries import PlanOutline
+from bot.text.markdown.document import MarkdownDocument
+from bot.text.mentions import ItemMention
 from bot.text.order.dependency_cells import (
     OR_SEPARATOR,
     DependencyCellReader,
@@ -17,10 +17,10 @@ from bot.text.order.dependency_cells import (
 )
 from bot.text.order.dependency_phrases import find_dependencies_on_missing_tasks
 from bot.text.order.names import WORK_NAME, WorkNameIndex
-from bot.text.order.sections import Passage, SectionTree
+from bot.text.order.sections import LineOrCellPassage, SectionTree
 from bot.text.plan.numbering import PHASE_NAME
-from bot.text.plan.places import PlacedLine
-from bot.text.relations import Grammar, normalize_words
+from bot.text.plan.places import LineWithAncestors
+from bot.text.relations import GrammarSettings, normalize_words
 
 _NO_DEPENDENCIES = re.compile(
     r"(?:(?:none|nothing|no|non|aucune?|rien|neant|sans|pas de|n ?a|nil|0)"
@@ -37,7 +37,7 @@ _DESCRIPTION_AFTER_NAME = re.compile(r"[^,0-9]*(?=,|$)")
 
 
 @dataclass(slots=True)
-class Prerequisites:
+class TaskPrerequisites:
     """What one task waits for, according to the cells of its row or to the prose about it."""
 
     rows: list[int] = field(default_factory=list)
@@ -51,8 +51,11 @@ class Prerequisites:
 
 
 def read_prerequisites(
-    document: Document, grammar: Grammar, outline: Outline, places: Sequence[PlacedLine]
-) -> dict[int, Prerequisites]:
+    document: MarkdownDocument,
+    grammar: GrammarSettings,
+    outline: PlanOutline,
+    places: Sequence[LineWithAncestors],
+) -> dict[int, TaskPrerequisites]:
     """Return what each entry waits for, keyed by the entry's start offset."""
     sections = SectionTree(document, grammar, outline)
     names = WorkNameIndex(sections.all, grammar)
@@ -61,24 +64,24 @@ def read_prerequisites(
         if section.entry is not None and (
             phase := phases.get(outline.entries[section.entry].start)
         ):
-            names.add_label((phase["kind"].lower(), phase["nth"]), section)
+            names.add_section_alias((phase["kind"].lower(), phase["nth"]), section)
     cells = DependencyCellReader(names, sections.passages)
-    prerequisites_by_start: dict[int, Prerequisites] = {}
+    prerequisites_by_start: dict[int, TaskPrerequisites] = {}
     for passage in sections.passages:
         if passage.awaited and passage.section.entry is not None:
-            prerequisites = prerequisites_by_start.setdefault(passage.start, Prerequisites())
+            prerequisites = prerequisites_by_start.setdefault(passage.start, TaskPrerequisites())
             positions = _read_dependency_cell(passage, names, cells, prerequisites)
             prerequisites.rows += (outline.entries[position].start for position in positions)
         else:
             for nodes, name in find_dependencies_on_missing_tasks(passage, names):
                 for entry in (outline.entries[node] for node in nodes if isinstance(node, int)):
-                    prerequisites_by_start.setdefault(entry.start, Prerequisites()).unclear.append(
-                        name
-                    )
+                    prerequisites_by_start.setdefault(
+                        entry.start, TaskPrerequisites()
+                    ).unclear.append(name)
     return prerequisites_by_start
 
 
-def _read_phase_cell(place: PlacedLine) -> re.Match[str] | None:
+def _read_phase_cell(place: LineWithAncestors) -> re.Match[str] | None:
     """Return the phase that a column such as Phase or Sprint assigns to a table's row, or None."""
     for cell in place.cells:
         if cell.header and PHASE_NAME.fullmatch(f"{cell.header.text} 1"):
@@ -89,10 +92,10 @@ def _read_phase_cell(place: PlacedLine) -> re.Match[str] | None:
 
 
 def _read_dependency_cell(
-    passage: Passage,
+    passage: LineOrCellPassage,
     names: WorkNameIndex,
     cells: DependencyCellReader,
-    prerequisites: Prerequisites,
+    prerequisites: TaskPrerequisites,
 ) -> list[int]:
     """Return the indices of the entries that a cell of dependencies names, and record its other words in
     ``prerequisites``.
@@ -100,32 +103,32 @@ def _read_dependency_cell(
     if OR_SEPARATOR.search(passage.awaited):
         prerequisites.unclear.append(passage.awaited)
         return []
-    nodes = [*cells.find_by_file_or_title(passage.awaited, passage)]
+    nodes = [*cells.find_rows_by_file_or_title(passage.awaited, passage)]
     unresolved_parts: list[str] = []
     parts = [] if nodes else split_dependency_cell(passage.awaited)
     for part in parts:
         words = " ".join(re.findall(r"\w+|\?", normalize_words(part) + "?" * ("?" in part)))
         if _ALL_PREVIOUS_TASKS.fullmatch(words):
             prerequisites.all_above = True
-        elif rows := cells.find_by_file_or_title(part, passage):
+        elif rows := cells.find_rows_by_file_or_title(part, passage):
             nodes += rows
         elif not _NO_DEPENDENCIES.fullmatch(words):
             unresolved_parts.append(_LEADING_FILLER.sub("", part))
     text = ", ".join(unresolved_parts)  # In "phases 1 and 2", the parts belong together.
     items = [name["item"] for name in WORK_NAME.finditer(text) if name["item"]]
-    for group in reversed(names.find_name_groups(text, passage.section)):
+    for group in reversed(names.find_work_name_groups(text, passage.section)):
         description = None if group.is_bare else _DESCRIPTION_AFTER_NAME.match(text, group.end)
         before = text[: group.begin]
         after = text[description.end() if description else group.end :]
         if not re.search(r"[^\W\d]{2} $", before) and not re.match(r" ?\w", after):
             nodes += group.nodes
             text = f"{before},{after}"
-    items += (_format_item_name(node) for node in nodes if isinstance(node, Mention))
+    items += (_format_item_reference(node) for node in nodes if isinstance(node, ItemMention))
     prerequisites.items += dict.fromkeys(items)
     text = WORK_NAME.sub(lambda name: "" if name["item"] else name[0], text)
     prerequisites.unclear += (part.strip() for part in text.split(",") if re.search(r"[\w?]", part))
     return [node for node in nodes if isinstance(node, int)]
 
 
-def _format_item_name(mention: Mention) -> str:
+def _format_item_reference(mention: ItemMention) -> str:
     return f"{'/'.join(filter(None, (mention.owner, mention.repo)))}#{mention.number}"

@@ -3,23 +3,23 @@
 import re
 from collections.abc import Iterator
 
-from bot.text.entries import CountsAsWork, Ordering, OrderNode, Outline
-from bot.text.markdown.document import Document
-from bot.text.markdown.tasklists import find_fences
-from bot.text.mentions import Mention, count_possible_mentions
-from bot.text.order.arrows import ARROW, ARROW_OR_THEN, read_arrows
+from bot.text.entries import OrderNode, PlanOutline, PrecedenceConstraint, WhereCountsAsWork
+from bot.text.markdown.document import MarkdownDocument
+from bot.text.markdown.tasklists import find_code_fence_pairs
+from bot.text.mentions import ItemMention, count_possible_mentions
+from bot.text.order.arrows import ARROW, ARROW_OR_THEN, read_order_from_arrows
 from bot.text.order.dependency_cells import DependencyCellReader
 from bot.text.order.dependency_phrases import (
     AFTER_PHRASE,
     may_state_dependency,
     read_dependency_phrases,
 )
-from bot.text.order.drawings import read_drawing
-from bot.text.order.mermaid import read_flowchart
+from bot.text.order.drawings import read_order_from_ascii_drawing
+from bot.text.order.mermaid import read_order_from_flowchart
 from bot.text.order.names import OrderPair, WorkNameIndex
-from bot.text.order.sections import MAX_PASSAGE_CHARS, Passage, SectionTree
-from bot.text.order.sequences import SequenceReader
-from bot.text.relations import Grammar, strip_accents
+from bot.text.order.sections import MAX_PASSAGE_CHARS, LineOrCellPassage, SectionTree
+from bot.text.order.sequences import SequentialOrderReader
+from bot.text.relations import GrammarSettings, strip_accents
 from bot.text.roles import MentionRole, find_mention_roles
 
 MAX_ORDER_NODES = 5_000
@@ -37,32 +37,36 @@ _HTML_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
 _ROW = re.compile(r"([^\r\n]*)\r?\n")
 
 
-def read_order(document: Document, grammar: Grammar, outline: Outline) -> list[Ordering]:
+def read_stated_work_order(
+    document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline
+) -> list[PrecedenceConstraint]:
     """Return the order that the text states for the entries of ``outline`` and for the items that it mentions."""
     if len(outline.entries) + count_possible_mentions(document.source) < 2:
         return []
-    orderings: dict[OrderPair, Ordering] = {}
+    orderings: dict[OrderPair, PrecedenceConstraint] = {}
     # Replace an item by its entry where it has one, since the entry also knows when the item cannot be found.
     positions: dict[OrderNode, OrderNode] = {
         entry.stands[0]: position
         for position, entry in enumerate(outline.entries)
-        if len(entry.stands) == 1 and entry.counts is CountsAsWork.EVERYWHERE
+        if len(entry.stands) == 1 and entry.counts is WhereCountsAsWork.EVERYWHERE
     }
     remaining_nodes = MAX_ORDER_NODES
-    for ordering in _read_all_orderings(document, SectionTree(document, grammar, outline), grammar):
+    for ordering in _read_order_from_all_notations(
+        document, SectionTree(document, grammar, outline), grammar
+    ):
         remaining_nodes -= len(ordering.earlier) + len(ordering.later)
         if remaining_nodes < 0:
             break
-        if not _is_already_required(ordering, outline):
+        if not _is_order_already_an_entry_dependency(ordering, outline):
             earlier = tuple(positions.get(node, node) for node in ordering.earlier)
             later = tuple(positions.get(node, node) for node in ordering.later)
             orderings.setdefault(
-                (earlier, later), Ordering(earlier, later, ordering.start, ordering.end)
+                (earlier, later), PrecedenceConstraint(earlier, later, ordering.start, ordering.end)
             )
     return [*orderings.values()]
 
 
-def may_state_order(source: str) -> bool:
+def may_state_work_order(source: str) -> bool:
     """Return whether a text without a list may put the items that it mentions in order. This quick check does
     not parse the Markdown.
     """
@@ -71,9 +75,9 @@ def may_state_order(source: str) -> bool:
     )
 
 
-def find_ordered_mentions(
-    document: Document, grammar: Grammar, outline: Outline
-) -> Iterator[Mention]:
+def find_mentions_in_order_statements(
+    document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline
+) -> Iterator[ItemMention]:
     """Yield the mentions in lines that state an order, such as "#2 → #3".
 
     Even under the heading "Dependencies", these mentions state nothing about the plan itself.
@@ -93,7 +97,9 @@ def find_ordered_mentions(
             yield from (mention for mention, _ in mention_roles if is_chain or mention in own_items)
 
 
-def _is_already_required(ordering: Ordering, outline: Outline) -> bool:
+def _is_order_already_an_entry_dependency(
+    ordering: PrecedenceConstraint, outline: PlanOutline
+) -> bool:
     """Return whether the later entries already require the earlier items, as an entry with ``(after #2)`` does."""
     return all(
         isinstance(node, int)
@@ -102,26 +108,30 @@ def _is_already_required(ordering: Ordering, outline: Outline) -> bool:
     )
 
 
-def _read_all_orderings(
-    document: Document, sections: SectionTree, grammar: Grammar
-) -> Iterator[Ordering]:
+def _read_order_from_all_notations(
+    document: MarkdownDocument, sections: SectionTree, grammar: GrammarSettings
+) -> Iterator[PrecedenceConstraint]:
     """Yield the orderings from every notation: arrows and diagrams, cells of dependencies, phrases and sequences."""
     names = WorkNameIndex(sections.all, grammar)
-    is_reversed = any(map(_reverses_arrows, sections.passages))
-    for arrow in _read_arrow_orderings(document, sections, names):
-        yield Ordering(arrow.later, arrow.earlier, arrow.start, arrow.end) if is_reversed else arrow
-    sequences = SequenceReader(names, sections.all)
+    is_reversed = any(map(_is_legend_that_reverses_arrows, sections.passages))
+    for arrow in _read_order_from_arrows_and_diagrams(document, sections, names):
+        yield (
+            PrecedenceConstraint(arrow.later, arrow.earlier, arrow.start, arrow.end)
+            if is_reversed
+            else arrow
+        )
+    sequences = SequentialOrderReader(names, sections.all)
     cells = DependencyCellReader(names, sections.passages)
     for passage in sections.passages:
         for pair in cells.read_order_pairs(passage):
-            yield Ordering(*pair, passage.start, passage.end)
+            yield PrecedenceConstraint(*pair, passage.start, passage.end)
         for pair in read_dependency_phrases(passage, names):
-            yield Ordering(*pair, passage.start, passage.end)
+            yield PrecedenceConstraint(*pair, passage.start, passage.end)
         for pair in sequences.read_order_pairs(passage):
-            yield Ordering(*pair, passage.start, passage.end)
+            yield PrecedenceConstraint(*pair, passage.start, passage.end)
 
 
-def _reverses_arrows(passage: Passage) -> bool:
+def _is_legend_that_reverses_arrows(passage: LineOrCellPassage) -> bool:
     """Return whether ``passage`` is a legend which says that the arrows point from the later work to the
     earlier work.
     """
@@ -130,28 +140,30 @@ def _reverses_arrows(passage: Passage) -> bool:
     return bool(_REVERSING_LEGEND.search(passage.text)) and not is_usual
 
 
-def _read_arrow_orderings(
-    document: Document, sections: SectionTree, names: WorkNameIndex
-) -> Iterator[Ordering]:
+def _read_order_from_arrows_and_diagrams(
+    document: MarkdownDocument, sections: SectionTree, names: WorkNameIndex
+) -> Iterator[PrecedenceConstraint]:
     """Yield the orderings that arrows state in the passages and in the code blocks of the text."""
     for passage in sections.passages:
-        about_order = _is_about_order(passage)
+        about_order = _is_passage_about_work_order(passage)
         if about_order and ARROW.search(passage.text):
             counts_from_zero = re.search(r"(?<![\w.])0\b", passage.text)
             names.number_entries_by_position(passage.section, 0 if counts_from_zero else 1)
-        for pair in read_arrows(passage.text, names, passage.section, about_order=about_order):
-            yield Ordering(*pair, passage.start, passage.end)
+        for pair in read_order_from_arrows(
+            passage.text, names, passage.section, about_order=about_order
+        ):
+            yield PrecedenceConstraint(*pair, passage.start, passage.end)
     source = _HTML_COMMENT.sub(
         lambda comment: " " * len(comment[0]), document.source[: document.read_to]
     )
-    for opening, closing in find_fences(source):
+    for opening, closing in find_code_fence_pairs(source):
         rows = [*_ROW.finditer(source, opening.end(), closing.start())]
         texts = [strip_accents(row[1][:MAX_PASSAGE_CHARS]) for row in rows]
-        for index, pair in _read_code_block_order(opening[2].strip().lower(), texts, names):
-            yield Ordering(*pair, *rows[index].span(1))
+        for index, pair in _read_order_from_code_block(opening[2].strip().lower(), texts, names):
+            yield PrecedenceConstraint(*pair, *rows[index].span(1))
 
 
-def _is_about_order(passage: Passage) -> bool:
+def _is_passage_about_work_order(passage: LineOrCellPassage) -> bool:
     """Return whether the passage or its heading is clearly about an order, so that "1 → 2" does not mean a
     changed value.
     """
@@ -164,25 +176,25 @@ def _is_about_order(passage: Passage) -> bool:
     return bool(_ORDER_KEYWORD.search(passage.text) or _ORDER_KEYWORD.search(heading.title))
 
 
-def _read_code_block_order(
+def _read_order_from_code_block(
     language: str, rows: list[str], names: WorkNameIndex
 ) -> Iterator[tuple[int, OrderPair]]:
     """Yield the earlier and later work in a Mermaid or plain-text code block, with the index of the row that
     states it.
     """
     if language == "mermaid":
-        yield from read_flowchart(rows, names)
+        yield from read_order_from_flowchart(rows, names)
     elif language in ("", "text", "txt", "plain", "plaintext", "ascii"):
-        for index, row in enumerate(_prefix_continued_chains(rows)):
+        for index, row in enumerate(_prepend_chain_start_to_arrow_rows(rows)):
             only_numbers = not re.search(r"[a-z]", row)
             # Two blanks between names separate the columns of a drawing.
             for chain in re.split(r"(?<=[\w)]) {2,}(?=[\w#])", row):
-                for pair in read_arrows(chain, names, None, about_order=only_numbers):
+                for pair in read_order_from_arrows(chain, names, None, about_order=only_numbers):
                     yield index, pair
-        yield from read_drawing(rows, names)
+        yield from read_order_from_ascii_drawing(rows, names)
 
 
-def _prefix_continued_chains(rows: list[str]) -> Iterator[str]:
+def _prepend_chain_start_to_arrow_rows(rows: list[str]) -> Iterator[str]:
     """Yield ``rows``, putting the start of the chain above in front of each row that begins with an arrow.
 
     Such a row may continue that chain or branch off it. Either way, it comes after the chain's start.

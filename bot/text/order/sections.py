@@ -5,19 +5,19 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
 
-from bot.text.entries import Outline
-from bot.text.markdown.document import Block, Document, Line
+from bot.text.entries import PlanOutline
+from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.inline import InlineKind
 from bot.text.markdown.lists import (
     find_heading_level,
     find_list_marker,
     is_list_introduction,
-    render_visible_piece,
+    render_piece_as_plain_text,
 )
 from bot.text.mentions import find_line_mentions
-from bot.text.order.ids import expand_id_lists
+from bot.text.order.ids import expand_abbreviated_id_lists
 from bot.text.plan.table import is_dependency_column
-from bot.text.relations import Grammar, strip_accents
+from bot.text.relations import GrammarSettings, strip_accents
 from bot.text.sentences.tables import find_column_index, group_cells_into_tables
 
 MAX_PASSAGE_CHARS = 1_000
@@ -54,7 +54,7 @@ class PlanSection:
 
 
 @dataclass(frozen=True, slots=True)
-class Passage:
+class LineOrCellPassage:
     """The plain ``text`` of the line or cell ``source[start:end]``, which lies in ``section``."""
 
     text: str
@@ -70,7 +70,9 @@ class Passage:
 class SectionTree:
     """The sections and the passages of one text, both in the order of the text."""
 
-    def __init__(self, document: Document, grammar: Grammar, outline: Outline) -> None:
+    def __init__(
+        self, document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline
+    ) -> None:
         self._source = document.source
         self._grammar = grammar
         self._entry_index_by_start = {
@@ -79,19 +81,19 @@ class SectionTree:
         self._row_number_starts = {mention.start for mention in outline.numbers}
         self._open_sections = [PlanSection(0)]
         self.all = [*self._open_sections]
-        self.passages: list[Passage] = []
+        self.passages: list[LineOrCellPassage] = []
         for block, lines in groupby(document.lines, lambda line: line.block):
-            if block is Block.CELL:
+            if block is BlockKind.CELL:
                 for table in group_cells_into_tables([*lines], self._source):
                     self._add_table(table)
-            elif block is not Block.HTML:
+            elif block is not BlockKind.HTML:
                 for line in lines:
                     self._add_line(line)
 
-    def _add_line(self, line: Line) -> None:
+    def _add_line(self, line: VisibleLine) -> None:
         marker = find_list_marker(line, self._source)
         is_title = True
-        if line.block is Block.HEADING:
+        if line.block is BlockKind.HEADING:
             self._open_section(find_heading_level(line, self._source), line)
         elif marker:
             self._open_section(_LABEL_LEVEL + line.depth, line)
@@ -104,13 +106,13 @@ class SectionTree:
             self._close_sections(_LABEL_LEVEL if ends_list else _LABEL_LEVEL + line.depth + 1)
         section = self._open_sections[-1]
         text = section.title if is_title else self._read_normalized_text(line)
-        self.passages.append(Passage(text, line.start, line.end, section, is_title))
+        self.passages.append(LineOrCellPassage(text, line.start, line.end, section, is_title))
 
-    def _introduces_list(self, line: Line) -> bool:
+    def _introduces_list(self, line: VisibleLine) -> bool:
         has_remark = _BOLD_WITH_REMARK.match(self._source, line.start, line.end)
         return bool(has_remark) or is_list_introduction(line, self._source)
 
-    def _add_table(self, table: Sequence[Sequence[Line]]) -> None:
+    def _add_table(self, table: Sequence[Sequence[VisibleLine]]) -> None:
         self._close_sections(_LABEL_LEVEL + 1)
         dependency_columns = {
             find_column_index(cell, self._source) for cell in table[0] if is_dependency_column(cell)
@@ -127,7 +129,7 @@ class SectionTree:
                     subject = "" if self._open_sections[-1].work else self._open_sections[-1].title
                     text = f"{subject} depends on {text}"
                 self.passages.append(
-                    Passage(
+                    LineOrCellPassage(
                         text,
                         start,
                         cell.end,
@@ -137,7 +139,7 @@ class SectionTree:
                     )
                 )
 
-    def _open_section(self, level: int, line: Line) -> None:
+    def _open_section(self, level: int, line: VisibleLine) -> None:
         self._close_sections(level)
         position = self._entry_index_by_start.get(line.start)
         section = PlanSection(
@@ -155,7 +157,7 @@ class SectionTree:
         while self._open_sections[-1].level >= level:
             self._open_sections.pop()
 
-    def _read_normalized_text(self, line: Line) -> str:
+    def _read_normalized_text(self, line: VisibleLine) -> str:
         """Return the words of ``line`` with its code, without accents, and with each item as ``owner/repo#1``."""
         letters = ["row " if letter == "№" else letter for letter in line.text[:MAX_PASSAGE_CHARS]]
         for piece, position in zip(line.pieces, line.begins, strict=True):
@@ -163,7 +165,7 @@ class SectionTree:
                 piece.kind in (InlineKind.CODE, InlineKind.BREAK, InlineKind.TAG)
                 and position < MAX_PASSAGE_CHARS
             ):
-                letters[position] = render_visible_piece(piece, self._source)
+                letters[position] = render_piece_as_plain_text(piece, self._source)
         for line_mention in reversed(find_line_mentions(line, self._source, self._grammar)):
             mention = line_mention.mention
             repository = "/".join(filter(None, (mention.owner, mention.repo)))
@@ -171,4 +173,6 @@ class SectionTree:
             if line_mention.end <= MAX_PASSAGE_CHARS:
                 letters[line_mention.begin : line_mention.end] = [f"{prefix}{mention.number}"]
         words = " ".join(strip_accents("".join(letters)).split())
-        return expand_id_lists(_ISSUE_WORD_BEFORE_ROW.sub("", words))[:MAX_PASSAGE_CHARS]
+        return expand_abbreviated_id_lists(_ISSUE_WORD_BEFORE_ROW.sub("", words))[
+            :MAX_PASSAGE_CHARS
+        ]

@@ -5,17 +5,17 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN
-from bot.text.order.dependency_phrases import SENTENCE_END, compile_wrapped_pattern
+from bot.text.order.dependency_phrases import SENTENCE_END, compile_line_wrapped_regex
 from bot.text.order.names import (
     PHASE_WORDS,
     OrderNodes,
     OrderPair,
     WorkNameIndex,
-    read_section_label,
+    read_section_kind_and_number,
 )
-from bot.text.order.sections import Passage, PlanSection
+from bot.text.order.sections import LineOrCellPassage, PlanSection
 
-_IN_ORDER = compile_wrapped_pattern(
+_IN_ORDER = compile_line_wrapped_regex(
     rf"""\b(?:in (?:(?:this|that|the|following|given|listed|strict|dependency|execution|merge) ){{0,2}}
     (?:order|sequence)(?: of (?:exec|depend)\w+)?|sequential(?:ly)?|ordered(?: by dep\w+)?
     |one after (?:the other|another)|dans (?:cet |l['’])ordre|sequentiel\w*|l['’]une? apres l['’]autre)
@@ -23,34 +23,36 @@ _IN_ORDER = compile_wrapped_pattern(
     |\b(?:each|every|chaque) (?:{PHASE_WORDS}|one|step|task|issue|etape|tache)\b.{{0,60}}
     \b(?:previous|next|one before|precedente?|suivante?)\b"""
 )
-_AFTER_PREVIOUS = compile_wrapped_pattern(
+_AFTER_PREVIOUS = compile_line_wrapped_regex(
     rf"""\b(?:after|on|for|requires|apres|de|attend) (?:the |la |le )?(?:(?:{PHASE_WORDS}) )?(?:previous|precedente?)
     (?=$| ?[^\w ]| (?:one|{PHASE_WORDS}))"""
 )
-_ENTRY_AFTER_PREVIOUS = compile_wrapped_pattern(
+_ENTRY_AFTER_PREVIOUS = compile_line_wrapped_regex(
     r"""\((?:after|depends on|blocked by|requires|apres|depend de) (?:the |la |le )?
     (?:previous(?: one| task| step| issue)?|(?:tache |etape )?precedente?)\)"""
 )
-_THEN_TITLE = compile_wrapped_pattern(
+_THEN_TITLE = compile_line_wrapped_regex(
     r"\W*(?:then|after that|afterwards|finally|puis|ensuite|enfin)\W*"
 )
-_ORDER_TITLE = compile_wrapped_pattern(
+_ORDER_TITLE = compile_line_wrapped_regex(
     r"""(?:[\W\d]*|[\w -]{1,40}\()
     (?:(?:suggested|recommended|execution|implementation|merge|work|build|rollout|dependency) )*
     (?:order|ordering|sequence|sequencing|ordre)
     (?: (?:of |de |d['’])(?!prio)\w+| recommande| suggere| conseille| propose)?\W*"""
 )
-_NEGATION = compile_wrapped_pattern(r"\b(?:not|no|any|ne|pas|non)\b|n['’]t\b")
-_WITHIN = compile_wrapped_pattern(r"\b(?:within|inside|in each|dans chaque)\b")
-_PARALLEL = compile_wrapped_pattern(r"parallel|independ|any ?time")
-_WORK_WORDS = compile_wrapped_pattern(
+_NEGATION = compile_line_wrapped_regex(r"\b(?:not|no|any|ne|pas|non)\b|n['’]t\b")
+_WITHIN = compile_line_wrapped_regex(r"\b(?:within|inside|in each|dans chaque)\b")
+_PARALLEL = compile_line_wrapped_regex(r"parallel|independ|any ?time")
+_WORK_WORDS = compile_line_wrapped_regex(
     r"""\b(?:these|them|they|tasks?|issues?|steps?|items|do|done|work|merged?|land|taches?|etapes?|faire)\b
     |^\W*(?:in|dans|strictly|each one|sequential\W*$)\b"""
 )
-_UNNUMBERED_PHASE_WORD = compile_wrapped_pattern(rf"\b({PHASE_WORDS})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))")
+_UNNUMBERED_PHASE_WORD = compile_line_wrapped_regex(
+    rf"\b({PHASE_WORDS})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))"
+)
 
 
-class SequenceReader:
+class SequentialOrderReader:
     """Reads the statements of one text that work is done in sequence. Each sequence counts once, however
     often it is stated.
     """
@@ -60,7 +62,7 @@ class SequenceReader:
         self._phases_by_kind = defaultdict[str, list[PlanSection]](list)
         self._used_keys = set[PlanSection | str]()
         for section in sections:
-            label = read_section_label(section)
+            label = read_section_kind_and_number(section)
             if label and label[0] and section.work:
                 self._phases_by_kind[label[0]].append(section)
         self._previous_phase = {
@@ -74,23 +76,23 @@ class SequenceReader:
             for earlier, later in pairwise(child for child in section.children if child.work)
         }
 
-    def read_order_pairs(self, passage: Passage) -> Iterator[OrderPair]:
+    def read_order_pairs(self, passage: LineOrCellPassage) -> Iterator[OrderPair]:
         """Return each two consecutive steps of the sequence that ``passage`` states, as a pair of earlier and
         later work.
         """
-        steps = self._read_enumeration(passage)
+        steps = self._read_comma_separated_order(passage)
         if len(steps) > 1:
             return pairwise(steps)
         steps = []
-        for section in self._find_ordered_sections(passage):
-            nodes = self._find_work(section)
+        for section in self._find_sections_said_to_be_sequential(passage):
+            nodes = self._find_work_of_section(section)
             if steps and len(nodes) == 1 and _PARALLEL.search(section.title):
                 steps[-1] += nodes
             elif nodes:
                 steps.append(nodes)
         return pairwise(steps)
 
-    def _read_enumeration(self, passage: Passage) -> list[OrderNodes]:
+    def _read_comma_separated_order(self, passage: LineOrCellPassage) -> list[OrderNodes]:
         """Read the steps of a line such as "Order: #3, #2". They need not follow the order of the list."""
         label, _, enumeration = passage.text.partition(":")
         is_order = _ORDER_TITLE.fullmatch(label) or _IN_ORDER.search(label)
@@ -100,28 +102,34 @@ class SequenceReader:
             return []
         steps = []
         for words in SENTENCE_END.split(enumeration)[0].split(">" if ">" in enumeration else ","):
-            groups = self._names.find_name_groups(words, passage.section)
+            groups = self._names.find_work_name_groups(words, passage.section)
             if groups and not groups[0].is_bare:
                 steps.append(groups[0].nodes)
         return steps
 
-    def _find_work(self, section: PlanSection) -> OrderNodes:
+    def _find_work_of_section(self, section: PlanSection) -> OrderNodes:
         """Return the entries in ``section``, or else the first work that its title names."""
         if section.work:
             return tuple(section.work)
-        groups = self._names.find_name_groups(section.title)
+        groups = self._names.find_work_name_groups(section.title)
         return next((group.nodes for group in groups if not group.is_bare), ())
 
-    def _find_ordered_sections(self, passage: Passage) -> Sequence[PlanSection]:
+    def _find_sections_said_to_be_sequential(
+        self, passage: LineOrCellPassage
+    ) -> Sequence[PlanSection]:
         """Return the sections that ``passage`` says are done one after the other."""
         section = passage.section
-        if passage.is_title and section in self._previous_sibling and _follows_sibling(passage):
+        if (
+            passage.is_title
+            and section in self._previous_sibling
+            and _says_it_follows_previous_section(passage)
+        ):
             return self._previous_sibling[section], section
         if section.entry is not None or ARROW.search(passage.text):
             return ()
         if (
             ARROW_OR_THEN.search(passage.text)
-            and len(self._names.find_name_groups(passage.text)) > 1
+            and len(self._names.find_work_name_groups(passage.text)) > 1
         ):
             return ()  # "In this order: #3, then #2" is not about the order of the list.
         if passage.is_title and _ORDER_TITLE.fullmatch(passage.text):
@@ -142,14 +150,16 @@ class SequenceReader:
                 )
             if phase := _UNNUMBERED_PHASE_WORD.search(sentence):
                 kind = phase[1].lower()
-                return self._take_once(kind, self._phases_by_kind[kind] or section.children)
+                return self._return_sections_once_per_key(
+                    kind, self._phases_by_kind[kind] or section.children
+                )
             if _WORK_WORDS.search(sentence) or sentence.endswith(
                 ("(", ", "), 0, order_phrase.start()
             ):
-                return self._take_once(section, section.children)
+                return self._return_sections_once_per_key(section, section.children)
         return ()
 
-    def _take_once(
+    def _return_sections_once_per_key(
         self, key: PlanSection | str, sections: Sequence[PlanSection]
     ) -> Sequence[PlanSection]:
         """Return ``sections`` the first time that ``key`` is used, and nothing after that."""
@@ -159,7 +169,7 @@ class SequenceReader:
         return sections
 
 
-def _follows_sibling(title: Passage) -> bool:
+def _says_it_follows_previous_section(title: LineOrCellPassage) -> bool:
     """Return whether ``title`` puts its section after the previous one, as "Then:" or an entry with "(after
     the previous one)" does.
     """
@@ -169,5 +179,5 @@ def _follows_sibling(title: Passage) -> bool:
 
 
 def _is_phase(section: PlanSection) -> bool:
-    label = read_section_label(section)
+    label = read_section_kind_and_number(section)
     return label is not None and bool(label[0])

@@ -4,8 +4,8 @@ import re
 from collections.abc import Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.document import Line
-from bot.text.plan.places import RowCell
+from bot.text.markdown.document import VisibleLine
+from bot.text.plan.places import CellWithHeader
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import normalize_words
 
@@ -27,23 +27,30 @@ _ID_OR_SYMBOL_CELL = compile_lazily(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]
 """Matches a cell that only numbers its row, such as ``EPIC-02``, or that has only a symbol."""
 
 
-def has_column(header: Sequence[Line], pattern: re.Pattern[str]) -> bool:
+def has_column_matching_header(header: Sequence[VisibleLine], pattern: re.Pattern[str]) -> bool:
     """Return whether any cell of ``header`` matches ``pattern``."""
     return any(pattern.search(normalize_words(cell.text)) for cell in header)
 
 
-def find_cell_by_header(cells: Sequence[RowCell], pattern: re.Pattern[str]) -> RowCell | None:
+def find_cell_by_header(
+    cells: Sequence[CellWithHeader], pattern: re.Pattern[str]
+) -> CellWithHeader | None:
     """Return the first of ``cells`` whose column header matches ``pattern``, or None."""
     return next(
-        (cell for cell in cells if cell.header and has_column([cell.header], pattern)), None
+        (
+            cell
+            for cell in cells
+            if cell.header and has_column_matching_header([cell.header], pattern)
+        ),
+        None,
     )
 
 
-def is_dependency_cell(cell: RowCell) -> bool:
+def is_dependency_cell(cell: CellWithHeader) -> bool:
     return cell.header is not None and is_dependency_column(cell.header)
 
 
-def choose_title_cells(cells: Sequence[RowCell]) -> list[RowCell]:
+def choose_title_cells(cells: Sequence[CellWithHeader]) -> list[CellWithHeader]:
     """Choose the cells that form the title of a row: its ID if it has one, and the words that say what to do."""
     usable = [
         cell

@@ -7,17 +7,17 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from bot.frozen import dataclass
-from bot.text.entries import Entry, EntryKind
+from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.headings import HeadingTopic
-from bot.text.markdown.document import Line
-from bot.text.markdown.lists import render_visible_line
+from bot.text.markdown.document import VisibleLine
+from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.plain import to_plain_line
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.plan.numbering import PHASE_NAME, TASK_ID, TASK_TAG
-from bot.text.plan.places import PlacedLine, RowCell
+from bot.text.plan.places import CellWithHeader, LineWithAncestors
 from bot.text.plan.steps import STATUS_MARK
-from bot.text.plan.topics import introduces_criteria
+from bot.text.plan.topics import is_acceptance_criteria_label
 
 MAX_DETAIL_CHARS = 1_000
 """The maximum length of one line of details, in code points."""
@@ -33,7 +33,7 @@ _REPOSITORY_TITLE = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Excerpt:
+class SourceExcerpt:
     """The text that a reader sees of ``source[start:end]``, or of a part of that range."""
 
     words: str
@@ -46,13 +46,15 @@ class RepositoryHint:
     """A word that may name the repository of a task, and the title that the task has if the word does."""
 
     name: str
-    title: Excerpt
+    title: SourceExcerpt
 
 
-class TaskDetails:
+class TaskDetailsReader:
     """Looks up what one plan says about its tasks."""
 
-    def __init__(self, entries: Sequence[Entry], places: Sequence[PlacedLine], source: str) -> None:
+    def __init__(
+        self, entries: Sequence[OutlineEntry], places: Sequence[LineWithAncestors], source: str
+    ) -> None:
         self._entries = entries
         self._source = source
         self._all_places = places
@@ -62,7 +64,7 @@ class TaskDetails:
         self._task_starts = {
             entry.start
             for position, entry in enumerate(entries)
-            if entry.is_work or (position in groups and entry.kind is EntryKind.TASK)
+            if entry.is_work or (position in groups and entry.kind is OutlineEntryKind.TASK)
         }
         self._tasks_and_ancestors = {
             outer
@@ -70,7 +72,7 @@ class TaskDetails:
             if place.line.start in self._task_starts
             for outer in (*place.above, place)
         }
-        self._lines_by_owner = defaultdict[PlacedLine | None, list[PlacedLine]](list)
+        self._lines_by_owner = defaultdict[LineWithAncestors | None, list[LineWithAncestors]](list)
         """The lines that neither are nor contain tasks, keyed by the nearest task, or section with tasks,
         that they are under.
         """
@@ -86,7 +88,7 @@ class TaskDetails:
                 )
                 self._lines_by_owner[owner].append(place)
 
-    def read_title(self, task: Entry) -> Excerpt:
+    def read_title(self, task: OutlineEntry) -> SourceExcerpt:
         """Return the words of ``task`` without its status marks and tags. For a table's row, these are the
         words of its title cells.
         """
@@ -95,18 +97,18 @@ class TaskDetails:
         if place and place.cells:
             cells = columns.choose_title_cells(place.cells)
             words = " ".join(self._render_plain_line(cell.line) for cell in cells)
-        return Excerpt(
+        return SourceExcerpt(
             TASK_TAG.sub("", STATUS_MARK.sub("", words)).strip() or task.words, task.start, task.end
         )
 
-    def list_repository_hints(self, task: Entry) -> list[RepositoryHint]:
+    def list_repository_hints(self, task: OutlineEntry) -> list[RepositoryHint]:
         """List the words that may name the repository of ``task``, the most specific first."""
         title = self.read_title(task)
         task_id = TASK_ID.match(title.words)
         begin = task_id.end() if task_id else 0
         hints: list[RepositoryHint] = []
         if prefix := _REPOSITORY_PREFIX.match(title.words, begin):
-            title_without_prefix = Excerpt(
+            title_without_prefix = SourceExcerpt(
                 title.words[:begin] + title.words[prefix.end() :], title.start, title.end
             )
             hints.append(
@@ -125,21 +127,29 @@ class TaskDetails:
         names = filter(None, map(self._front_matter.get, ("repo", "repository")))
         return hints + [RepositoryHint(name, title) for name in names]
 
-    def list_details(self, task: Entry) -> list[Excerpt]:
+    def list_detail_lines(self, task: OutlineEntry) -> list[SourceExcerpt]:
         """Return the details of ``task``: the cells of its row other than the title, and the lines that are
         nested in it.
         """
         place = self._place_by_start.get(task.start)
         if place is None:  # The whole text is about this task.
-            return self._read_lines(
+            return self._convert_lines_to_excerpts(
                 [line for line in self._all_places if line.topic is not HeadingTopic.CRITERIA]
             )
         title_cells = columns.choose_title_cells(place.cells) if place.cells else []
-        cells = [self._read_cell(cell) for cell in place.cells if cell not in title_cells]
-        nested = [line for line in self._lines_by_owner[place] if not _is_criterion(line, place)]
-        return [cell for cell in cells if cell.words] + self._read_lines(nested)
+        cells = [
+            self._read_cell_with_column_name(cell)
+            for cell in place.cells
+            if cell not in title_cells
+        ]
+        nested = [
+            line
+            for line in self._lines_by_owner[place]
+            if not _is_acceptance_criterion_of(line, place)
+        ]
+        return [cell for cell in cells if cell.words] + self._convert_lines_to_excerpts(nested)
 
-    def list_context(self, task: Entry) -> list[Excerpt]:
+    def list_group_and_phase_notes(self, task: OutlineEntry) -> list[SourceExcerpt]:
         """Return the lines that the group and the phase of ``task`` state for all of their tasks."""
         place = self._place_by_start.get(task.start)
         group = (
@@ -152,7 +162,7 @@ class TaskDetails:
         ]
         owners = dict.fromkeys([*phases, *([group] if group and group.is_list_entry else [])])
         lines = [line for owner in owners for line in self._lines_by_owner[owner]]
-        return self._read_lines(
+        return self._convert_lines_to_excerpts(
             [
                 line
                 for line in lines
@@ -160,40 +170,46 @@ class TaskDetails:
             ]
         )
 
-    def list_criteria(self, task: Entry) -> tuple[list[Excerpt], list[Excerpt]]:
+    def list_own_and_shared_criteria(
+        self, task: OutlineEntry
+    ) -> tuple[list[SourceExcerpt], list[SourceExcerpt]]:
         """Return the acceptance criteria that belong to ``task`` alone, and those that it shares with other tasks."""
         place = self._place_by_start.get(task.start)
         if place is None:
-            return self._read_lines(
-                [line for line in self._all_places if _is_criterion(line, None)]
+            return self._convert_lines_to_excerpts(
+                [line for line in self._all_places if _is_acceptance_criterion_of(line, None)]
             ), []
-        own = [line for line in self._lines_by_owner[place] if _is_criterion(line, place)]
+        own = [
+            line for line in self._lines_by_owner[place] if _is_acceptance_criterion_of(line, place)
+        ]
         owners = (*reversed(place.above), None)
         shared = [
             line
             for owner in owners
             for line in self._lines_by_owner[owner]
-            if _is_criterion(line, owner)
+            if _is_acceptance_criterion_of(line, owner)
         ]
-        return self._read_lines(own), self._read_lines(shared)
+        return self._convert_lines_to_excerpts(own), self._convert_lines_to_excerpts(shared)
 
-    def _read_lines(self, places: Sequence[PlacedLine]) -> list[Excerpt]:
+    def _convert_lines_to_excerpts(
+        self, places: Sequence[LineWithAncestors]
+    ) -> list[SourceExcerpt]:
         """Return the visible words of each of ``places``, leaving out empty lines, headings and the labels of
         criteria.
         """
         lines = []
         for place in places:
-            cells = [self._read_cell(cell).words for cell in place.cells]
+            cells = [self._read_cell_with_column_name(cell).words for cell in place.cells]
             words = " · ".join(filter(None, cells)) or self._render_plain_line(place.line)
             if place.topic is HeadingTopic.CRITERIA:
                 words = _CRITERION_NUMBER.sub("", STATUS_MARK.sub("", words))
             end = place.cells[-1].line.end if place.cells else place.line.end
-            is_title = place.is_heading or introduces_criteria(place.line, self._source)
+            is_title = place.is_heading or is_acceptance_criteria_label(place.line, self._source)
             if words and not is_title:
-                lines.append(Excerpt(words, place.line.start, end))
+                lines.append(SourceExcerpt(words, place.line.start, end))
         return lines
 
-    def _read_cell(self, cell: RowCell) -> Excerpt:
+    def _read_cell_with_column_name(self, cell: CellWithHeader) -> SourceExcerpt:
         """Return the words of ``cell`` after the name of its column. They are empty if the cell says nothing."""
         words = self._render_plain_line(cell.line)
         if not re.search(r"\w", words):
@@ -202,13 +218,13 @@ class TaskDetails:
             words = f"{self._render_plain_line(cell.header)}: {words}"
         elif _ROW_NUMBER.fullmatch(words):
             words = ""
-        return Excerpt(words, cell.line.start, cell.line.end)
+        return SourceExcerpt(words, cell.line.start, cell.line.end)
 
-    def _render_plain_line(self, line: Line) -> str:
-        return to_plain_line(render_visible_line(line, self._source), MAX_DETAIL_CHARS)
+    def _render_plain_line(self, line: VisibleLine) -> str:
+        return to_plain_line(render_line_as_plain_text(line, self._source), MAX_DETAIL_CHARS)
 
 
-def _is_criterion(place: PlacedLine, owner: PlacedLine | None) -> bool:
+def _is_acceptance_criterion_of(place: LineWithAncestors, owner: LineWithAncestors | None) -> bool:
     """Return whether ``place`` is an acceptance criterion of ``owner``.
 
     If a task itself stands under a heading such as "Validation", the lines below the task are its details.

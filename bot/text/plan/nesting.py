@@ -3,8 +3,8 @@
 from collections import defaultdict
 from dataclasses import replace
 
-from bot.text.entries import CountsAsWork, Entry, EntryKind, Outline
-from bot.text.mentions import Mention
+from bot.text.entries import OutlineEntry, OutlineEntryKind, PlanOutline, WhereCountsAsWork
+from bot.text.mentions import ItemMention
 from bot.text.plan.numbering import read_task_number
 from bot.text.plan.steps import STATUS_MARK
 
@@ -12,7 +12,7 @@ MAX_DEPENDENCIES_PER_ENTRY = 50
 """The maximum number of dependencies of an entry, including the inherited ones."""
 
 
-def drop_false_goals(entries: list[Entry]) -> None:
+def clear_mistaken_goal_flags(entries: list[OutlineEntry]) -> None:
     """Clear the ``goal`` flag of the entries that turn out not to be goals.
 
     A line with work nested in it only names a group. A list such as Scope has goals only if it also lists
@@ -29,7 +29,7 @@ def drop_false_goals(entries: list[Entry]) -> None:
             ancestor = entries[ancestor].under
 
 
-def drop_false_steps(entries: list[Entry]) -> None:
+def clear_mistaken_step_flags(entries: list[OutlineEntry]) -> None:
     """Clear the ``step`` flag of the entries that turn out not to be steps.
 
     A step with items or other work in it only names a group. The plain entries inside a step are its details,
@@ -48,7 +48,7 @@ def drop_false_steps(entries: list[Entry]) -> None:
             ancestor = entries[ancestor].under
 
 
-def nest_by_task_numbers(entries: list[Entry]) -> None:
+def nest_by_task_numbers(entries: list[OutlineEntry]) -> None:
     """Put task 2.1 under task 2, whether it is indented or not. Task 2 then only names the group, unless it
     has an item.
     """
@@ -60,25 +60,25 @@ def nest_by_task_numbers(entries: list[Entry]) -> None:
             continue
         index_by_number[number] = index
         parent = index_by_number.get(number.rpartition(".")[0])
-        if parent is not None and entries[parent].kind is EntryKind.TASK:
+        if parent is not None and entries[parent].kind is OutlineEntryKind.TASK:
             entries[index] = replace(entry, under=parent)
             if not entries[parent].stands:
-                entries[parent] = replace(entries[parent], counts=CountsAsWork.NOWHERE)
+                entries[parent] = replace(entries[parent], counts=WhereCountsAsWork.NOWHERE)
 
 
-def propagate_dependencies(outline: Outline) -> None:
+def propagate_dependencies(outline: PlanOutline) -> None:
     """Make each entry inherit the dependencies of its group or phase, and wait for the entries that say they
     block it.
     """
     entries = outline.entries
-    blockers = defaultdict[object, list[Mention]](list)
+    blockers = defaultdict[object, list[ItemMention]](list)
     for entry in entries:
         for mention in entry.blocks:
             blockers[_to_mention_key(mention)] += entry.stands
     for index, entry in enumerate(entries):
         parent = entries[entry.under] if entry.under is not None else None
         added_dependencies = [*(parent.requires if parent else ())]
-        if added_dependencies and entry.stands and entry.counts is not CountsAsWork.NOWHERE:
+        if added_dependencies and entry.stands and entry.counts is not WhereCountsAsWork.NOWHERE:
             outline.aside += added_dependencies
         added_dependencies += (
             blocker
@@ -100,5 +100,5 @@ def propagate_dependencies(outline: Outline) -> None:
             )
 
 
-def _to_mention_key(mention: Mention) -> object:
+def _to_mention_key(mention: ItemMention) -> object:
     return mention.repo and mention.repo.casefold(), mention.number

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Sequence
 
-from bot.text.markdown.document import Block, Line
+from bot.text.markdown.document import BlockKind, VisibleLine
 
 TASK_ID = re.compile(
     r"(?:(?P<code>T-?[0-9]{2,4}[a-z]?)|(?P<number>[0-9]{1,3}(?:(?:\.[0-9]{1,3})+|(?=\.))))[.:]? "
@@ -29,12 +29,14 @@ def read_task_number(words: str) -> str:
     return (task_id and task_id["number"]) or ""
 
 
-def find_section_numbers(lines: Sequence[Line]) -> range:
+def find_numbers_of_issue_numbered_headings(lines: Sequence[VisibleLine]) -> range:
     """Return the numbers of headings that count up as ``Issue #1``, ``Issue #2`` and so on. These numbers
     mean sections, not items.
     """
     headings = (
-        _NUMBERED_ISSUE_HEADING.match(line.text) for line in lines if line.block is Block.HEADING
+        _NUMBERED_ISSUE_HEADING.match(line.text)
+        for line in lines
+        if line.block is BlockKind.HEADING
     )
     numbers = [int(heading[1]) for heading in headings if heading]
     expected_numbers = range(1, len(numbers) + 1)

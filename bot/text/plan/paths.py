@@ -43,7 +43,7 @@ def is_plan_path(path: str) -> bool:
         return not _has_excluded_folder(tool_match["above"])
     folders, _, name = path.rpartition("/")
     stem = name[: -len(".md")]
-    if _has_excluded_folder(folders) or _is_non_plan_name(stem):
+    if _has_excluded_folder(folders) or _is_non_plan_file_name(stem):
         return False
     return bool(_PLAN_FOLDER.match(path) or _PLAN_NAME.fullmatch(stem))
 
@@ -56,7 +56,7 @@ def _has_excluded_folder(folders: str) -> bool:
     return any(_EXCLUDED_FOLDER.fullmatch(folder) for folder in folders.split("/"))
 
 
-def _is_non_plan_name(stem: str) -> bool:
+def _is_non_plan_file_name(stem: str) -> bool:
     """Return whether a file's name says that it is not a plan, but for example an index or a template.
 
     ``PRD-000-index`` says so, while ``PRD-012-search-index`` is a plan about an index.

@@ -18,7 +18,7 @@ _SOURCE_MARK = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class WrittenLine:
+class CopiedLineDigest:
     """A line as ecos copied it from the file: a short digest of its words, and whether its checkbox was ticked."""
 
     digest: str
@@ -26,44 +26,44 @@ class WrittenLine:
 
 
 @dataclass(frozen=True, slots=True)
-class SourceMark:
+class SourceFileMark:
     """The content of the hidden line that ties a master issue to the file that it was created from."""
 
     key: str
     """The digest that identifies the file."""
     version: str
     """The digest that identifies the file's text."""
-    lines: tuple[WrittenLine, ...]
+    lines: tuple[CopiedLineDigest, ...]
     """The lines that ecos wrote into the issue from that version of the file."""
     is_archived: bool = False
     """Whether the file is in a folder such as ``archive``."""
 
 
-def render_source_mark(mark: SourceMark) -> str:
+def render_source_file_mark(mark: SourceFileMark) -> str:
     lines = "".join(line.digest + ("x" if line.is_ticked else "o") for line in mark.lines)
     flag = " archived" if mark.is_archived else ""
     return f"<!-- ecos:file {mark.key} {mark.version} {lines}{flag} -->"
 
 
-def parse_source_mark(body: str) -> SourceMark | None:
+def parse_source_file_mark(body: str) -> SourceFileMark | None:
     """Return the source mark in the body of an issue that ecos opened, or None if the body has none."""
-    match = _find_source_mark(normalize_newlines(body))
+    match = _find_source_file_mark(normalize_newlines(body))
     if match is None:
         return None
     pairs = re.findall(rf"(.{{{LINE_DIGEST_LENGTH}}})(.)", match["lines"])
-    lines = tuple(WrittenLine(digest, box == "x") for digest, box in pairs)
-    return SourceMark(match["key"], match["version"], lines, bool(match["archived"]))
+    lines = tuple(CopiedLineDigest(digest, box == "x") for digest, box in pairs)
+    return SourceFileMark(match["key"], match["version"], lines, bool(match["archived"]))
 
 
-def split_at_source_mark(body: str) -> tuple[str, str]:
+def split_body_at_source_file_mark(body: str) -> tuple[str, str]:
     """Return the text above the source mark of ``body``, and the text below it."""
     body = normalize_newlines(body)
-    match = _find_source_mark(body)
+    match = _find_source_file_mark(body)
     assert match is not None, "the issue was found by its mark"
     return body[: match.start()].removesuffix("\n").removesuffix("\n"), body[match.end() :]
 
 
-def _find_source_mark(body: str) -> re.Match[str] | None:
+def _find_source_file_mark(body: str) -> re.Match[str] | None:
     """Return the first source mark that is an HTML block of its own, or None.
 
     A mark inside code is only a quotation. That matters because ecos also opens issues with text that agents

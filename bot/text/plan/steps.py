@@ -14,7 +14,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
 from bot.text.plan.numbering import PHASE_NAME
-from bot.text.plan.places import PlacedLine
+from bot.text.plan.places import LineWithAncestors
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import normalize_words
 
@@ -96,7 +96,7 @@ _NON_WORK_TOPICS = (
 
 
 @dataclass(frozen=True, slots=True)
-class PlanSteps:
+class StepsAndCriteria:
     """The steps and the hand-marked criteria of a plan."""
 
     work: dict[int, bool] = field(default_factory=dict)
@@ -105,16 +105,18 @@ class PlanSteps:
     """For the start offset of each criterion that has a mark in place of a checkbox, whether it is met."""
 
 
-def find_steps(places: Sequence[PlacedLine]) -> PlanSteps:
+def find_steps(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
     """Find the steps among the lines of a plan, and the criteria that have a mark in place of a checkbox."""
-    marked = _find_hand_marked_lines(places)
+    marked = _find_lines_with_status_symbol(places)
     criteria = [place for place in marked if place.topic is HeadingTopic.CRITERIA]
     boxes = [place for place in places if place.has_box and place.topic not in _NON_WORK_TOPICS]
     steps = [place for place in marked if place.topic not in _NON_WORK_TOPICS]
     # A row that has the id of a box only says more about that box.
     ids = {word for place in boxes for word in _ID.findall(place.line.text[:_ID_SEARCH_CHARS])}
-    steps += (place for place in places if _is_row_of_work(place) and place.line.text not in ids)
-    steps += _choose_plain_steps(places, [*boxes, *steps])
+    steps += (
+        place for place in places if _is_uncancelled_work_row(place) and place.line.text not in ids
+    )
+    steps += _choose_steps_among_unmarked_lines(places, [*boxes, *steps])
     detailed_phases = {
         read_phase_name(title) for place in (*boxes, *steps) for title in place.enclosing_titles
     }
@@ -123,18 +125,20 @@ def find_steps(places: Sequence[PlacedLine]) -> PlanSteps:
         place
         for place in steps
         if not read_phase_name(place) or read_phase_name(place) not in detailed_phases
-        if not _is_dropped(place)
+        if not _is_cancelled_or_struck_through(place)
     ]
-    return PlanSteps(
+    return StepsAndCriteria(
         work={place.line.start: _is_finished(place) for place in steps},
         criteria={place.line.start: _is_finished(place) for place in criteria},
     )
 
 
-def is_single_task_file(front_matter: FrontMatter, places: Sequence[PlacedLine]) -> bool:
+def is_single_task_file(front_matter: FrontMatter, places: Sequence[LineWithAncestors]) -> bool:
     """Return whether the text is the file of a single task, which has its ID, title and status in the front matter."""
     has_fields = all(map(front_matter.get, ("id", "title", "status")))
-    return has_fields and not any(place.level == 1 or _is_row_of_work(place) for place in places)
+    return has_fields and not any(
+        place.level == 1 or _is_uncancelled_work_row(place) for place in places
+    )
 
 
 def may_have_steps(source: str) -> bool:
@@ -156,7 +160,7 @@ def may_have_steps(source: str) -> bool:
     )
 
 
-def _find_hand_marked_lines(places: Sequence[PlacedLine]) -> list[PlacedLine]:
+def _find_lines_with_status_symbol(places: Sequence[LineWithAncestors]) -> list[LineWithAncestors]:
     """Return the lines that begin with a symbol, such as ⬜, in place of a checkbox.
 
     ✅ counts as a checkbox only beside open ones, since people also use it to decorate lists.
@@ -168,21 +172,21 @@ def _find_hand_marked_lines(places: Sequence[PlacedLine]) -> list[PlacedLine]:
         if place.line.text.startswith("[") or not any(outer.has_box for outer in place.above)
     ]
     with_open_marks = {
-        _find_nearest_title(place) for place in lines if _OPEN_MARK.match(place.line.text)
+        _find_nearest_enclosing_title(place) for place in lines if _OPEN_MARK.match(place.line.text)
     }
     return [
         place
         for place in lines
         if STATUS_MARK.match(place.line.text) and (place.is_list_entry or place.enclosing_titles)
         if place.line.text.startswith("[")
-        or _find_nearest_title(place) in with_open_marks
-        or (with_open_marks and place.is_list_entry and _is_under_step_title(place))
+        or _find_nearest_enclosing_title(place) in with_open_marks
+        or (with_open_marks and place.is_list_entry and _is_under_title_that_announces_steps(place))
     ]
 
 
-def _choose_plain_steps(
-    places: Sequence[PlacedLine], work: Sequence[PlacedLine]
-) -> list[PlacedLine]:
+def _choose_steps_among_unmarked_lines(
+    places: Sequence[LineWithAncestors], work: Sequence[LineWithAncestors]
+) -> list[LineWithAncestors]:
     """Choose the steps among the unmarked lines: numbered entries if there are any, and otherwise other
     entries or headings.
 
@@ -193,23 +197,26 @@ def _choose_plain_steps(
     entries = [
         place
         for place in places
-        if _is_plain_entry(place) and _is_under_step_title(place, is_bug_report=is_bug_report)
+        if _is_top_level_entry_without_checkbox(place)
+        and _is_under_title_that_announces_steps(place, is_bug_report=is_bug_report)
     ]
     numbered = [place for place in entries if place.number]
     if work:
         titles_with_marks = {
-            _find_nearest_title(place) for place in work if place.number and not place.has_box
+            _find_nearest_enclosing_title(place)
+            for place in work
+            if place.number and not place.has_box
         }
         chosen = [
             place
             for place in numbered
-            if _find_nearest_title(place) in titles_with_marks
+            if _find_nearest_enclosing_title(place) in titles_with_marks
             or any(
                 read_phase_name(title) and title not in sections_with_work
                 for title in place.enclosing_titles[:2]
             )
         ]
-        return chosen + _find_entries_of_empty_phases(entries, [*work, *chosen])
+        return chosen + _find_entries_of_phases_without_work(entries, [*work, *chosen])
     if numbered:
         sections_with_work = {outer for place in numbered for outer in place.above}
         return numbered + [
@@ -237,9 +244,9 @@ def _choose_plain_steps(
     return entries or (phases if len(phases) > 1 else [])
 
 
-def _find_entries_of_empty_phases(
-    entries: Sequence[PlacedLine], work: Sequence[PlacedLine]
-) -> list[PlacedLine]:
+def _find_entries_of_phases_without_work(
+    entries: Sequence[LineWithAncestors], work: Sequence[LineWithAncestors]
+) -> list[LineWithAncestors]:
     """Return the ``entries`` of the phases that contain no ``work``, while a sibling phase contains some."""
     sections_with_work = {outer for place in work for outer in place.above}
     parents = {outer.above for outer in sections_with_work if read_phase_name(outer)}
@@ -251,19 +258,19 @@ def _find_entries_of_empty_phases(
     ]
 
 
-def _continues_sentence(place: PlacedLine) -> bool:
+def _continues_sentence_that_introduces_list(place: LineWithAncestors) -> bool:
     """Return whether ``place`` begins in lower case, and so continues the long sentence that introduces its list."""
-    title = _find_nearest_title(place)
+    title = _find_nearest_enclosing_title(place)
     if title is None or title.is_heading:
         return False
     return len(title.line.text.split()) > _MAX_LABEL_WORDS and place.line.text[:1].islower()
 
 
-def _is_plain_entry(place: PlacedLine) -> bool:
+def _is_top_level_entry_without_checkbox(place: LineWithAncestors) -> bool:
     """Return whether ``place`` is a top-level list entry that has no checkbox and is no status, label or end
     of a sentence.
     """
-    if place.is_status_line or _continues_sentence(place):
+    if place.is_status_line or _continues_sentence_that_introduces_list(place):
         return False
     is_nested = any(outer.is_list_entry for outer in place.above)
     is_optional = place.line.text.startswith(("[ ]", "[x]", "[X]"))
@@ -276,7 +283,7 @@ def _is_plain_entry(place: PlacedLine) -> bool:
     return place.is_list_entry and not (is_nested or is_optional or is_label or place.has_box)
 
 
-def _is_bug_report(places: Sequence[PlacedLine]) -> bool:
+def _is_bug_report(places: Sequence[LineWithAncestors]) -> bool:
     """Return whether the text has a section such as "Actual result", or opens with a symptom such as a crash."""
     opening = (place for place in places if not (place.above or place.level))
     if any(_SYMPTOM.search(place.line.text) for place in opening):
@@ -285,7 +292,9 @@ def _is_bug_report(places: Sequence[PlacedLine]) -> bool:
     return any(_BUG_REPORT_LABEL.match(label[:MAX_LABEL_CHARS]) for label in labels)
 
 
-def _is_under_step_title(place: PlacedLine, *, is_bug_report: bool = False) -> bool:
+def _is_under_title_that_announces_steps(
+    place: LineWithAncestors, *, is_bug_report: bool = False
+) -> bool:
     """Return whether the nearest informative title above ``place`` announces steps.
 
     The title of the whole text does not apply inside its sections, unless it names a phase.
@@ -295,14 +304,14 @@ def _is_under_step_title(place: PlacedLine, *, is_bug_report: bool = False) -> b
     for distance, title in enumerate(place.enclosing_titles):
         if distance and title.level == 1 and not read_phase_name(title):
             return False
-        if _may_introduce_reproduction(title, is_bug_report=is_bug_report):
+        if _may_introduce_bug_reproduction_steps(title, is_bug_report=is_bug_report):
             continue
         if (verdict := _announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
             return verdict
     return False
 
 
-def _may_introduce_reproduction(title: PlacedLine, *, is_bug_report: bool) -> bool:
+def _may_introduce_bug_reproduction_steps(title: LineWithAncestors, *, is_bug_report: bool) -> bool:
     """Return whether ``title`` is a bare "Steps:", as above the steps that reproduce a bug.
 
     Plans have the heading "Steps" too, so a heading counts only if the text ``is_bug_report``. A document with
@@ -325,7 +334,7 @@ def _announces_steps(title: str) -> bool | None:
     return True if _STEP_LIST_TITLE.search(normalize_words(title)) else None
 
 
-def is_postponed(place: PlacedLine) -> bool:
+def is_postponed(place: LineWithAncestors) -> bool:
     """Whether ``place`` has a status such as "Postponed", or is under a heading such as "Later"."""
     titles = (title.line.text for title in place.enclosing_titles if title.level > 1)
     return bool(
@@ -333,7 +342,7 @@ def is_postponed(place: PlacedLine) -> bool:
     )
 
 
-def is_manual_task(place: PlacedLine) -> bool:
+def is_manual_task(place: LineWithAncestors) -> bool:
     """Return whether ``place`` needs a person: it is marked like "(manual)", has the owner "human", or is an
     open question.
     """
@@ -346,24 +355,24 @@ def is_manual_task(place: PlacedLine) -> bool:
     return any(map(_MANUAL_MARK.search, texts))
 
 
-def is_dropped_work(place: PlacedLine) -> bool:
+def is_cancelled_work_row(place: LineWithAncestors) -> bool:
     """Whether ``place`` is a row that would be a step, but has a status such as "Cancelled"."""
     return bool(_DROPPED_STATUS.match(_read_status(place))) and _is_in_table_of_work(place)
 
 
-def is_ended_status(status: str) -> bool:
+def is_done_cancelled_or_archived_status(status: str) -> bool:
     """Whether ``status`` says that no more work is wanted."""
     is_archived = normalize_words(status).startswith("archiv")
     return is_archived or bool(DONE_STATUS.match(status) or _DROPPED_STATUS.match(status))
 
 
-def _read_status(place: PlacedLine) -> str:
+def _read_status(place: LineWithAncestors) -> str:
     """Return the status in a row's cell, or in a line below a heading or entry. It is empty if there is none."""
     cell = columns.find_cell_by_header(place.cells, columns.STATUS_HEADER)
     return cell.line.text if cell else next(iter(place.statuses), "")
 
 
-def _is_dropped(place: PlacedLine) -> bool:
+def _is_cancelled_or_struck_through(place: LineWithAncestors) -> bool:
     """Return whether ``place`` or its phase has a status such as "Cancelled", or it is an unfinished row that
     is struck through.
     """
@@ -376,11 +385,11 @@ def _is_dropped(place: PlacedLine) -> bool:
     return is_struck or any(map(_DROPPED_STATUS.match, statuses))
 
 
-def _is_row_of_work(place: PlacedLine) -> bool:
-    return _is_in_table_of_work(place) and not _is_dropped(place)
+def _is_uncancelled_work_row(place: LineWithAncestors) -> bool:
+    return _is_in_table_of_work(place) and not _is_cancelled_or_struck_through(place)
 
 
-def _is_in_table_of_work(place: PlacedLine) -> bool:
+def _is_in_table_of_work(place: LineWithAncestors) -> bool:
     """Return whether ``place`` is a row of a table whose headers and title show that it lists work."""
     if (
         not place.cells
@@ -391,13 +400,17 @@ def _is_in_table_of_work(place: PlacedLine) -> bool:
     if re.fullmatch(r"\W*total\W*", place.line.text, re.IGNORECASE):
         return False
     header = place.header
-    is_tracked = columns.has_column(header, columns.STATUS_HEADER) or any(
+    is_tracked = columns.has_column_matching_header(header, columns.STATUS_HEADER) or any(
         map(is_dependency_column, header)
     )
-    names_work = columns.has_column(header, columns.WORK_HEADER)
-    if _is_under_step_title(place):
-        return is_tracked or names_work or columns.has_column(header, columns.ARTIFACT_HEADER)
-    title = _find_nearest_title(place)
+    names_work = columns.has_column_matching_header(header, columns.WORK_HEADER)
+    if _is_under_title_that_announces_steps(place):
+        return (
+            is_tracked
+            or names_work
+            or columns.has_column_matching_header(header, columns.ARTIFACT_HEADER)
+        )
+    title = _find_nearest_enclosing_title(place)
     words = normalize_words(title.line.text[:MAX_LABEL_CHARS]) if title else ""
     targets = [cell.words for cell in place.cells[:2]]
     targets += (anchor.href for cell in place.cells for anchor in cell.line.anchors)
@@ -405,7 +418,7 @@ def _is_in_table_of_work(place: PlacedLine) -> bool:
     return is_tracked and bool(names_work or lists_plans) and not _NON_STEP_TITLE.search(words)
 
 
-def _is_finished(place: PlacedLine) -> bool:
+def _is_finished(place: LineWithAncestors) -> bool:
     """Return whether a step is finished.
 
     The step's own status or mark decides. Without either, a heading such as "Phase 1 (done)" does.
@@ -423,7 +436,7 @@ def _is_finished(place: PlacedLine) -> bool:
     )
 
 
-def _is_finished_phase(phase: PlacedLine) -> bool:
+def _is_finished_phase(phase: LineWithAncestors) -> bool:
     words = phase.line.text
     return bool(
         _DONE_MARK.match(words)
@@ -432,11 +445,11 @@ def _is_finished_phase(phase: PlacedLine) -> bool:
     )
 
 
-def _find_nearest_title(place: PlacedLine) -> PlacedLine | None:
+def _find_nearest_enclosing_title(place: LineWithAncestors) -> LineWithAncestors | None:
     return next(iter(place.enclosing_titles), None)
 
 
-def read_phase_name(place: PlacedLine) -> str:
+def read_phase_name(place: LineWithAncestors) -> str:
     """Return the normalized name of the phase that ``place`` begins with, or an empty string if there is none.
 
     A number in a table's first column counts too, if that column has a header such as Phase.

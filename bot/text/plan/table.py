@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.document import Line
-from bot.text.mentions import Mention
-from bot.text.relations import Grammar, normalize_words
+from bot.text.markdown.document import VisibleLine
+from bot.text.mentions import ItemMention
+from bot.text.relations import GrammarSettings, normalize_words
 from bot.text.roles import MentionRole, MentionWithRole, find_mention_roles, is_joined_by_or
 from bot.text.sentences.tables import find_column_index
-from bot.text.unknown_roles import find_unknown_reference_roles
+from bot.text.unknown_roles import find_roles_of_unresolved_references
 
 _NUMBER_HEADER = compile_lazily(r"#|n[or°]?\.?|id|step|order|etape|ordre")
 _ISSUE_HEADER = compile_lazily(
@@ -37,14 +37,14 @@ _OWN_ITEM_ROLES = (MentionRole.FIRST, MentionRole.APART)
 class PlanTableRow:
     """One row of a table in a plan, with the items that it mentions and those that it waits for."""
 
-    cells: Sequence[Line]
+    cells: Sequence[VisibleLine]
     named: tuple[MentionWithRole, ...]
     """The items that the row mentions, with their roles. Those in ``numbers`` are left out."""
-    numbers: tuple[Mention, ...]
+    numbers: tuple[ItemMention, ...]
     """The mentions that look like items, but mean rows of the table."""
-    requires: tuple[Mention, ...]
+    requires: tuple[ItemMention, ...]
     """The items of the other rows that this row waits for."""
-    alternatives: tuple[tuple[Mention, ...], ...] = ()
+    alternatives: tuple[tuple[ItemMention, ...], ...] = ()
     """Groups of dependencies. One item of each group is enough."""
     unknown: bool = False
     """Whether the row's work is a reference that only looks like an item."""
@@ -52,7 +52,7 @@ class PlanTableRow:
     """Whether the row waits for a reference that only looks like an item."""
 
 
-def is_tracking_table(header: Sequence[Line]) -> bool:
+def has_status_owner_or_dependency_column(header: Sequence[VisibleLine]) -> bool:
     """Whether a table has a column for the status, owner or dependencies of its rows."""
     return any(
         is_dependency_column(cell) or _TRACKING_HEADER.search(normalize_words(cell.text))
@@ -60,12 +60,12 @@ def is_tracking_table(header: Sequence[Line]) -> bool:
     )
 
 
-def is_dependency_column(header: Line) -> bool:
+def is_dependency_column(header: VisibleLine) -> bool:
     return bool(_DEPENDENCY_HEADER.search(normalize_words(header.text)))
 
 
 def read_table_rows(
-    table: Sequence[Sequence[Line]], source: str, grammar: Grammar
+    table: Sequence[Sequence[VisibleLine]], source: str, grammar: GrammarSettings
 ) -> list[PlanTableRow]:
     """Read each row of ``table``. Its first row is the header, for which the result has a row without mentions.
 
@@ -107,7 +107,7 @@ def read_table_rows(
         row_mentions = [
             (
                 mention,
-                _adjust_role_for_column(
+                _adjust_mention_role_for_column(
                     role, column_index, issue_column, dependency_columns, blocks_columns
                 ),
             )
@@ -135,7 +135,7 @@ def read_table_rows(
         bare_references = (
             word
             for column_index in dependency_columns & rows[row_index].keys()
-            for word in _read_bare_row_references(rows[row_index][column_index])
+            for word in _read_row_numbers_or_names_in_cell(rows[row_index][column_index])
         )
         required_rows += (row_by_label[word] for word in bare_references if word in row_by_label)
         item_mentions = tuple(
@@ -146,7 +146,7 @@ def read_table_rows(
         )
         cells = rows[row_index]
         unknown_roles = {
-            column_index: find_unknown_reference_roles(cell, source, grammar)
+            column_index: find_roles_of_unresolved_references(cell, source, grammar)
             for column_index, cell in cells.items()
         }
         parsed_rows.append(
@@ -170,7 +170,7 @@ def read_table_rows(
     return parsed_rows
 
 
-def _adjust_role_for_column(
+def _adjust_mention_role_for_column(
     role: MentionRole,
     column_index: int,
     issue_column: int,
@@ -190,7 +190,7 @@ def _adjust_role_for_column(
 
 
 def _index_rows_by_number(
-    header: dict[int, str], rows: Sequence[dict[int, Line]]
+    header: dict[int, str], rows: Sequence[dict[int, VisibleLine]]
 ) -> dict[int, int]:
     """Map each row's number to the row's index, if the first column numbers the rows.
 
@@ -210,7 +210,7 @@ def _index_rows_by_number(
     return numbers if counts_from_one or not has_hash_signs else {}
 
 
-def _index_rows_by_name(rows: Sequence[dict[int, Line]]) -> dict[str, int]:
+def _index_rows_by_name(rows: Sequence[dict[int, VisibleLine]]) -> dict[str, int]:
     """Map each name in the first column, such as ``A1``, in lower case to the index of its row."""
     cells = (row[0].text.strip().lower() if 0 in row else "" for row in rows)
     return {text: row_index for row_index, text in enumerate(cells) if _ROW_NAME.fullmatch(text)}
@@ -255,7 +255,7 @@ def _find_issue_column(
     )
 
 
-def _read_bare_row_references(cell: Line) -> list[str]:
+def _read_row_numbers_or_names_in_cell(cell: VisibleLine) -> list[str]:
     """Return the row numbers or names in a cell that contains nothing else, such as ``1, 2``, ``1-3`` or ``A1``."""
 
     def expand_range(ends: re.Match[str]) -> str:

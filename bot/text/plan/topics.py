@@ -3,33 +3,33 @@
 from functools import cached_property
 
 from bot.text import headings
-from bot.text.entries import CountsAsWork
+from bot.text.entries import WhereCountsAsWork
 from bot.text.headings import HeadingTopic, classify_heading
-from bot.text.markdown.document import Line
+from bot.text.markdown.document import VisibleLine
 from bot.text.markdown.lists import is_list_introduction
 from bot.text.markdown.reader import MAX_SOURCE_CHARS
 
 LABEL_LEVEL = 7
 """The nesting level of a line that introduces a list. It is deeper than the level of any heading."""
 PLAIN_ENTRY_COUNTS_BY_TOPIC = {
-    HeadingTopic.WORK: CountsAsWork.EVERYWHERE,
-    HeadingTopic.PLAN: CountsAsWork.IN_MASTERS,
-    HeadingTopic.MAYBE_WORK: CountsAsWork.IN_MASTERS,
-    HeadingTopic.SCOPE: CountsAsWork.IN_MASTERS,
-    HeadingTopic.STUCK: CountsAsWork.IN_MASTERS,
+    HeadingTopic.WORK: WhereCountsAsWork.EVERYWHERE,
+    HeadingTopic.PLAN: WhereCountsAsWork.IN_MASTERS,
+    HeadingTopic.MAYBE_WORK: WhereCountsAsWork.IN_MASTERS,
+    HeadingTopic.SCOPE: WhereCountsAsWork.IN_MASTERS,
+    HeadingTopic.STUCK: WhereCountsAsWork.IN_MASTERS,
 }
 """For each topic, where an entry without a checkbox counts as work."""
 _WEAKER_THAN_WORK = (HeadingTopic.PLAN, HeadingTopic.MAYBE_WORK, HeadingTopic.SCOPE)
 
 
-def introduces_criteria(line: Line, source: str) -> bool:
+def is_acceptance_criteria_label(line: VisibleLine, source: str) -> bool:
     """Return whether ``line`` is a label such as "Acceptance criteria:"."""
     return (
         is_list_introduction(line, source) and classify_heading(line.text) is HeadingTopic.CRITERIA
     )
 
 
-class TopicTracker:
+class HeadingTopicTracker:
     """Keeps the topics of the headings and labels that are open while a text is read line by line."""
 
     def __init__(self, source: str) -> None:
@@ -39,11 +39,11 @@ class TopicTracker:
         self.lead_in = ""
         """The text of the latest heading or line outside a list."""
 
-    def open_heading(self, level: int, line: Line) -> None:
+    def open_heading(self, level: int, line: VisibleLine) -> None:
         """Open the heading or label ``line``, so that its topic applies to the lines that follow."""
-        self._open_topics.append((level, self._classify_line(line)))
+        self._open_topics.append((level, self._classify_heading_or_label(line)))
 
-    def _classify_line(self, line: Line) -> HeadingTopic:
+    def _classify_heading_or_label(self, line: VisibleLine) -> HeadingTopic:
         """Return the topic of ``line``. "Blocked" can list work only if the text is a status board."""
         topic = classify_heading(line.text)
         return (
@@ -54,7 +54,7 @@ class TopicTracker:
 
     @cached_property
     def _is_status_board(self) -> bool:
-        return headings.is_status_board(self._source[:MAX_SOURCE_CHARS])
+        return headings.has_status_board_headings(self._source[:MAX_SOURCE_CHARS])
 
     @property
     def current_topic(self) -> HeadingTopic:
@@ -75,7 +75,7 @@ class TopicTracker:
                 effective_topic = topic
         return effective_topic
 
-    def classify_plain_entry(self, *, is_unambiguous: bool) -> CountsAsWork:
+    def decide_where_plain_entry_counts_as_work(self, *, is_unambiguous: bool) -> WhereCountsAsWork:
         """Return where an entry without a checkbox counts as work, if it stands at the current line.
 
         ``is_unambiguous`` says that the entry begins with an item or mentions none. Such an entry also counts
@@ -83,7 +83,7 @@ class TopicTracker:
         "Backend" inside "Tasks".
         """
         if (topic := self.current_topic) is not HeadingTopic.OTHER:
-            return PLAIN_ENTRY_COUNTS_BY_TOPIC.get(topic, CountsAsWork.NOWHERE)
+            return PLAIN_ENTRY_COUNTS_BY_TOPIC.get(topic, WhereCountsAsWork.NOWHERE)
         heading_topics = [
             heading_topic for level, heading_topic in self._open_topics if level < LABEL_LEVEL
         ]
@@ -96,14 +96,18 @@ class TopicTracker:
             None,
         )
         may_be_work = not heading_topics or outer_topic is HeadingTopic.WORK
-        return CountsAsWork.IN_MASTERS if is_unambiguous and may_be_work else CountsAsWork.NOWHERE
+        return (
+            WhereCountsAsWork.IN_MASTERS
+            if is_unambiguous and may_be_work
+            else WhereCountsAsWork.NOWHERE
+        )
 
     def close_headings(self, level: int) -> None:
         """Close the headings and labels that have this ``level`` or a deeper one."""
         while self._open_topics and self._open_topics[-1][0] >= level:
             self._open_topics.pop()
 
-    def is_entry_a_citation(self, *, explicit: bool) -> bool:
+    def may_entry_only_cite_items(self, *, explicit: bool) -> bool:
         """Return whether an entry at the current line may merely cite its items, and so is no sign that the
         text is a plan.
 
@@ -116,6 +120,6 @@ class TopicTracker:
             outer in (HeadingTopic.SCOPE, HeadingTopic.REMARKS) for _, outer in self._open_topics
         ):
             return True
-        if headings.introduces_citations(self.lead_in):
+        if headings.introduces_list_of_cited_items(self.lead_in):
             return True
         return not explicit and topic is not HeadingTopic.PLAN

@@ -18,15 +18,19 @@ from bot.text.phrases import (
     MEANS_DEPENDS_ON,
     RELATION_LABELS,
 )
-from bot.text.relations import Grammar, RelationWord
+from bot.text.relations import DirectedRelation, GrammarSettings
 from bot.text.sentences import constructions
 from bot.text.sentences.parents import parse_parent_or_child_relation
 from bot.text.sentences.relation_phrases import (
-    PhraseMatch,
+    RelationPhraseMatch,
     find_phrase_before_items,
-    refers_to_whole_items,
+    is_about_whole_items_not_parts,
 )
-from bot.text.sentences.subjects import Subject, classify_subject, extract_last_clause
+from bot.text.sentences.subjects import (
+    OwnItemSubjectCertainty,
+    extract_last_clause,
+    rate_whether_subject_is_own_item,
+)
 from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token
 from bot.text.sentences.word_lists import (
     ARTICLES,
@@ -56,7 +60,7 @@ _NON_ITEM_NAMINGS = (ReferenceStyle.LOOKALIKE, ReferenceStyle.ADDRESS)
 to them.
 """
 _WHOLE_ITEM_NAMINGS = (ReferenceStyle.PLAIN, ReferenceStyle.WORDED)
-_MEANS_DUPLICATES = RelationWord(Relation.DUPLICATES)
+_MEANS_DUPLICATES = DirectedRelation(Relation.DUPLICATES)
 _DEPENDENCY_COMPLEMENTS = frozenset(
     ("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a")
 )
@@ -95,7 +99,7 @@ _CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
 class StatedRelation:
     """The relation that a sentence or label states, or only suggests, for a list of items."""
 
-    word: RelationWord
+    word: DirectedRelation
     begin: int
     """The position in the line at which the words that state the relation begin."""
     sure: bool = True
@@ -103,7 +107,7 @@ class StatedRelation:
 
 
 @dataclass(frozen=True, slots=True)
-class _Sentence:
+class _SentenceAroundItems:
     """The words of a sentence before and after one token that stands for a list of items."""
 
     before: Sequence[str]
@@ -117,14 +121,14 @@ class _Sentence:
 
 
 def find_stated_relations(
-    words: Sequence[Token], grammar: Grammar
+    words: Sequence[Token], grammar: GrammarSettings
 ) -> Iterator[StatedRelation | None]:
     """Yield the relation that a line states for each of its lists of items, in order, or None for a list that
     is only mentioned.
     """
     spellings = [token.word for token in words]
     is_duplicate_closure = _closes_as_duplicate(words, spellings)
-    quoted_indices = _find_quoted_indices(spellings)
+    quoted_indices = _find_indices_of_quoted_words(spellings)
     sentence_start = 0
     has_subject = False
     sentence_ends = [
@@ -146,7 +150,9 @@ def find_stated_relations(
             if not (is_question and _is_question_about_relation(before, rest)) and not (
                 item_index in quoted_indices and item_index - 1 in quoted_indices
             ):
-                sentence = _Sentence(before, rest, words[item_index].naming, has_subject, continues)
+                sentence = _SentenceAroundItems(
+                    before, rest, words[item_index].naming, has_subject, continues
+                )
                 relation = _find_sentence_relation(sentence, words[begin : item_index + 1], grammar)
             if is_duplicate_closure and (relation is None or relation.word == _MEANS_DUPLICATES):
                 relation = StatedRelation(
@@ -161,7 +167,7 @@ def find_stated_relations(
 
 
 def _find_sentence_relation(
-    sentence: _Sentence, words: Sequence[Token], grammar: Grammar
+    sentence: _SentenceAroundItems, words: Sequence[Token], grammar: GrammarSettings
 ) -> StatedRelation | None:
     """Return the relation that ``sentence`` states for its items, or None.
 
@@ -169,7 +175,7 @@ def _find_sentence_relation(
     """
     before = sentence.before
     rest = sentence.rest
-    if _is_conditional(before) or _is_retracted(before):
+    if _is_conditional(before) or _is_statement_retracted(before):
         return None
     kinship = (
         parse_parent_or_child_relation(before, rest)
@@ -183,17 +189,19 @@ def _find_sentence_relation(
         ORDERING_WORDS.isdisjoint(before) and ORDERING_WORDS.isdisjoint(rest)
     )
     if may_be_construction and (phrase is None or not phrase.direct):
-        meaning = constructions.match_construction(before, rest)
+        meaning = constructions.match_relation_sentence_pattern(before, rest)
         if meaning is not None and (meaning.sure or phrase is None):
             is_certain = meaning.sure and sentence.naming is not ReferenceStyle.ADDRESS
             return StatedRelation(meaning.word, words[-1].begin, is_certain)
-    if phrase is None or not _does_phrase_apply(sentence, phrase):
+    if phrase is None or not _is_phrase_current_and_about_own_item(sentence, phrase):
         return None
-    subject = classify_subject(before[: phrase.begin], has_subject=sentence.has_subject)
+    subject = rate_whether_subject_is_own_item(
+        before[: phrase.begin], has_subject=sentence.has_subject
+    )
     if (
-        subject is Subject.UNCLEAR
+        subject is OwnItemSubjectCertainty.UNCLEAR
         and not phrase.direct
-        and not _may_subject_be_own_topic(before[: phrase.begin])
+        and not _may_subject_refer_to_topic_of_own_item(before[: phrase.begin])
     ):
         return None
     return StatedRelation(
@@ -201,7 +209,9 @@ def _find_sentence_relation(
     )
 
 
-def _does_phrase_apply(sentence: _Sentence, phrase: PhraseMatch) -> bool:
+def _is_phrase_current_and_about_own_item(
+    sentence: _SentenceAroundItems, phrase: RelationPhraseMatch
+) -> bool:
     """Return whether ``phrase`` is true at present, and may be about the text's own item."""
     before = sentence.before
     rest = sentence.rest
@@ -221,7 +231,7 @@ def _does_phrase_apply(sentence: _Sentence, phrase: PhraseMatch) -> bool:
     follows_object = (
         phrase.word in (MEANS_DEPENDS_ON, MEANS_CLOSES)
         and not clause
-        and _is_last_item_an_object(before[: phrase.begin])
+        and _is_last_item_a_grammatical_object(before[: phrase.begin])
     )
     if (
         (is_about_another_item and not follows_object)
@@ -253,14 +263,16 @@ def _does_phrase_apply(sentence: _Sentence, phrase: PhraseMatch) -> bool:
     return rest[0] not in VERBS  # "Part of #7 was merged": the label is the subject
 
 
-def _is_relation_certain(sentence: _Sentence, phrase: PhraseMatch, subject: Subject) -> bool:
+def _is_relation_certain(
+    sentence: _SentenceAroundItems, phrase: RelationPhraseMatch, subject: OwnItemSubjectCertainty
+) -> bool:
     """Return whether ``phrase`` clearly states its relation, so that it gives a statement and not a guess."""
     before = sentence.before
     rest = sentence.rest
     if (
         not phrase.direct
-        or not refers_to_whole_items(before, rest, phrase)
-        or _lacks_direct_object(sentence, phrase)
+        or not is_about_whole_items_not_parts(before, rest, phrase)
+        or _are_items_not_object_of_phrase(sentence, phrase)
     ):
         return False
     if _introduces_sub_issues(before, phrase):
@@ -273,17 +285,23 @@ def _is_relation_certain(sentence: _Sentence, phrase: PhraseMatch, subject: Subj
         return False  # "As part of #3, it turned out that"
     wording = " ".join(before[phrase.begin : phrase.end]).removesuffix(" this")
     if wording not in AMBIGUOUS_PHRASES:
-        return subject is not Subject.UNCLEAR
+        return subject is not OwnItemSubjectCertainty.UNCLEAR
     is_proposal = not _PROPOSAL_WORDS.isdisjoint(extract_last_clause(before[: phrase.begin]))
     if rest[:1] == ["by"] or (is_proposal and before[phrase.begin] not in ("wait", "done", "do")):
         return False  # "Based on #3 by Ada", "I'd like to see this based on #3"
     if sentence.continues and not phrase.begin and not sentence.has_subject:
         return False  # "Tighter warnings; solved by #3"
     namings = (ReferenceStyle.PLAIN,) if wording in CREDIT_PHRASES else _WHOLE_ITEM_NAMINGS
-    return subject is Subject.NAMED and sentence.naming in namings and not phrase.described
+    return (
+        subject is OwnItemSubjectCertainty.NAMED
+        and sentence.naming in namings
+        and not phrase.described
+    )
 
 
-def _lacks_direct_object(sentence: _Sentence, phrase: PhraseMatch) -> bool:
+def _are_items_not_object_of_phrase(
+    sentence: _SentenceAroundItems, phrase: RelationPhraseMatch
+) -> bool:
     """Return whether the items are not the object of ``phrase``, as in ``it is blocking (#3)`` or
     ``Sub-issues #3, #4: all closed``.
     """
@@ -298,7 +316,7 @@ def _lacks_direct_object(sentence: _Sentence, phrase: PhraseMatch) -> bool:
     return wording[-1] in ("blocking", "bloquant", "gates") and between == ["("]
 
 
-def _is_last_item_an_object(preceding: Sequence[str]) -> bool:
+def _is_last_item_a_grammatical_object(preceding: Sequence[str]) -> bool:
     """Return whether the last item in ``preceding`` is a grammatical object, as in ``Split from #3,`` but not
     in ``The fix for #3 is late,``.
     """
@@ -311,7 +329,7 @@ def _is_last_item_an_object(preceding: Sequence[str]) -> bool:
     )
 
 
-def _may_subject_be_own_topic(before: Sequence[str]) -> bool:
+def _may_subject_refer_to_topic_of_own_item(before: Sequence[str]) -> bool:
     """Return whether the subject may be the thing that the text's own item is about, as in ``the export needs
     the parser from #3``.
     """
@@ -319,7 +337,7 @@ def _may_subject_be_own_topic(before: Sequence[str]) -> bool:
     return 0 < len(clause) <= 3 and (clause[0] in ARTICLES or clause[0] in ("ces", "these"))
 
 
-def _introduces_sub_issues(before: Sequence[str], phrase: PhraseMatch) -> bool:
+def _introduces_sub_issues(before: Sequence[str], phrase: RelationPhraseMatch) -> bool:
     """Return whether ``phrase`` introduces a list of parts with a colon, as in ``Every chapter has its own
     sub-issue: #3, #4``.
     """
@@ -340,7 +358,7 @@ def _is_conditional(before: Sequence[str]) -> bool:
     return not CONDITIONS.isdisjoint(" ".join(before).rpartition(" note that ")[2].split())
 
 
-def _is_retracted(before: Sequence[str]) -> bool:
+def _is_statement_retracted(before: Sequence[str]) -> bool:
     """Return whether the words withdraw the statement, as in ``Removed: depends on #3`` or ``(was: blocked by #3)``."""
     return not RETRACTION_WORDS.isdisjoint(before) and any(
         word in RETRACTION_WORDS
@@ -350,7 +368,7 @@ def _is_retracted(before: Sequence[str]) -> bool:
     )
 
 
-def _find_quoted_indices(spellings: Sequence[str]) -> set[int]:
+def _find_indices_of_quoted_words(spellings: Sequence[str]) -> set[int]:
     """Return the indices of the words that are between quotation marks."""
     indices = set[int]()
     if _CLOSING_QUOTE.keys().isdisjoint(spellings):
@@ -370,7 +388,7 @@ def _find_quoted_indices(spellings: Sequence[str]) -> set[int]:
 def _closes_as_duplicate(words: Sequence[Token], spellings: Sequence[str]) -> bool:
     """Return whether a line closes its own item as a duplicate, as in ``It is the same crash as #3, closing here``."""
     if (
-        not constructions.has_closing_word(spellings)
+        not constructions.has_word_that_announces_closing(spellings)
         or spellings.count(ITEM) != 1
         or "?" in spellings
     ):

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from bot.frozen import replace
-from bot.text.mentions import LineMention
-from bot.text.sentences.groups import GroupedLine, ItemGroup
+from bot.text.mentions import MentionInLine
+from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import ARTICLES, SENTENCE_ENDS, make_word_set
 
@@ -29,21 +29,21 @@ _FUTURE_WORDS = make_word_set("will ll should can must need later next future")
 """Words that turn a ``fix`` later in the same sentence into a future task."""
 
 
-def has_closing_keyword(text: str, group: ItemGroup) -> bool:
+def has_closing_keyword(text: str, group: ItemReferenceGroup) -> bool:
     """Return whether one of GitHub's closing keywords stands right before ``group`` in ``text``."""
     return _CLOSING_KEYWORD.search(text, max(0, group.begin - 20), group.begin) is not None
 
 
-def has_keyword_before_short_name(text: str, group: ItemGroup) -> bool:
+def has_closing_keyword_before_repository_alias(text: str, group: ItemReferenceGroup) -> bool:
     """Return whether ``group`` follows a closing keyword and begins with a short name such as ``gear#1``."""
     first = group.members[0]
     is_short_name = (
-        isinstance(first, LineMention) and first.mention.repo and not first.mention.owner
+        isinstance(first, MentionInLine) and first.mention.repo and not first.mention.owner
     )
     return bool(is_short_name) and has_closing_keyword(text, group)
 
 
-def normalize_closing_keywords(named: GroupedLine) -> GroupedLine:
+def normalize_closing_keywords(named: LineWithItemGroups) -> LineWithItemGroups:
     """Return a copy of the line in which closing keywords such as ``fix`` and ``fixed`` are replaced by ``fixes``.
 
     In a pull request all these forms mean the same, unless the sentence defers the fix to the future.
@@ -52,12 +52,14 @@ def normalize_closing_keywords(named: GroupedLine) -> GroupedLine:
         named,
         words=[
             replace(token, word=word)
-            for token, word in zip(named.words, _iter_normalized_words(named), strict=True)
+            for token, word in zip(
+                named.words, _iter_words_with_closing_keywords_normalized(named), strict=True
+            )
         ],
     )
 
 
-def _iter_normalized_words(named: GroupedLine) -> Iterator[str]:
+def _iter_words_with_closing_keywords_normalized(named: LineWithItemGroups) -> Iterator[str]:
     """Yield each word of the line, with ``fixes`` in place of a closing keyword that comes shortly before an item.
 
     A keyword stays as it is if the sentence defers it to the future, or if it follows an article (``the

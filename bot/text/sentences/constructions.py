@@ -18,8 +18,12 @@ from bot.text.phrases import (
     RELATION_LABELS,
     RELATION_PHRASES,
 )
-from bot.text.relations import RelationWord
-from bot.text.sentences.subjects import Subject, classify_subject, extract_last_clause
+from bot.text.relations import DirectedRelation
+from bot.text.sentences.subjects import (
+    OwnItemSubjectCertainty,
+    extract_last_clause,
+    rate_whether_subject_is_own_item,
+)
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import (
     CLAUSE_ENDS,
@@ -37,17 +41,17 @@ from bot.text.sentences.word_lists import (
 from bot.vocabulary import Relation
 
 
-class ConstructionMatch(NamedTuple):
+class SentencePatternMatch(NamedTuple):
     """The relation that a sentence pattern states, and whether that reading is certain."""
 
-    word: RelationWord
+    word: DirectedRelation
     sure: bool
     """Whether the text's own item is one end of the relation and the named items are the other, with no noun
     between them.
     """
 
 
-_CLOSES = RelationWord(Relation.CLOSES)
+_CLOSES = DirectedRelation(Relation.CLOSES)
 
 _NEGATION_OR_HOLD = (
     r"\b(?:(?:do|does|can|could|should|must|will|won|don|doesn|shouldn|mustn) )?"
@@ -172,7 +176,7 @@ _RULES_AFTER_ITEMS = (
     ),
     (r"is (?:the|its|our) (?:parent|epic)\b", MEANS_PART_OF),
     (r"en (?:a|ont)(?: aussi)? besoin", MEANS_BLOCKS),
-    (r"en est un doublon", RelationWord(Relation.DUPLICATES, inverse=True)),
+    (r"en est un doublon", DirectedRelation(Relation.DUPLICATES, inverse=True)),
 )  # fmt: skip
 """Patterns for the words after the items, each with the relation that it states. The items are the subject."""
 _RULES_AROUND_ITEMS = (
@@ -219,7 +223,7 @@ _LIST_INTRO_RULES = (
         ),
         MEANS_DEPENDS_ON,
     ),
-    (r"(?:this|ce) \w+ (?:coordinates|coordonne)\b", RelationWord(Relation.COORDINATES)),
+    (r"(?:this|ce) \w+ (?:coordinates|coordonne)\b", DirectedRelation(Relation.COORDINATES)),
 )
 """Patterns for a line that introduces a list, each with the relation that it states for the entries."""
 _RELATION_ENDED = compile_lazily(
@@ -255,7 +259,9 @@ _COMPILED_RULES_AROUND = [
 ]
 
 
-def match_construction(before: Sequence[str], after: Sequence[str]) -> ConstructionMatch | None:
+def match_relation_sentence_pattern(
+    before: Sequence[str], after: Sequence[str]
+) -> SentencePatternMatch | None:
     """Return the relation that the words ``before`` and ``after`` the items of a sentence state together, or None."""
     clause = extract_last_clause(before, _CLAUSE_ENDS)
     if not (HYPOTHETICAL_WORDS.isdisjoint(clause) and PAST_TENSE_WORDS.isdisjoint(clause)):
@@ -268,25 +274,32 @@ def match_construction(before: Sequence[str], after: Sequence[str]) -> Construct
         for pattern, word in _COMPILED_RULES_BEFORE:
             if match := pattern.search(clause_text):
                 verb_index = len(before) - len(clause) + clause_text.count(" ", 0, match.start())
-                has_clear_subject = classify_subject(before[:verb_index]) is not Subject.UNCLEAR
-                return ConstructionMatch(
+                has_clear_subject = (
+                    rate_whether_subject_is_own_item(before[:verb_index])
+                    is not OwnItemSubjectCertainty.UNCLEAR
+                )
+                return SentencePatternMatch(
                     word, has_clear_subject and not match.groupdict().get("noun")
                 )
         for pattern_before, pattern_after, word, sure in _COMPILED_RULES_AROUND:
             if pattern_after.match(text_after) and pattern_before.search(clause_text):
-                return ConstructionMatch(word, sure and direct)
+                return SentencePatternMatch(word, sure and direct)
     for pattern, word in _COMPILED_RULES_AFTER:
         if pattern.match(text_after):
-            return ConstructionMatch(word, direct)
+            return SentencePatternMatch(word, direct)
     inverse_match = (
-        _match_inverse_phrase(after) if NEGATIONS.isdisjoint(extract_last_clause(before)) else None
+        _match_relation_with_items_as_subject(after)
+        if NEGATIONS.isdisjoint(extract_last_clause(before))
+        else None
     )
     if inverse_match is not None and not _INTENTION_WORDS.isdisjoint(extract_last_clause(before)):
-        return ConstructionMatch(inverse_match.word, False)  # "Happy to rebase #3 on top of this"
+        return SentencePatternMatch(
+            inverse_match.word, False
+        )  # "Happy to rebase #3 on top of this"
     return inverse_match
 
 
-def match_list_intro(words: Sequence[str]) -> RelationWord | None:
+def match_relation_in_list_introduction(words: Sequence[str]) -> DirectedRelation | None:
     """Return the relation that a line states for the list below it, as in ``These must be merged before we
     can tag``, or None.
     """
@@ -312,12 +325,12 @@ def claims_to_be_duplicate(sentence: Sequence[str]) -> bool:
     )
 
 
-def has_closing_word(line: Sequence[str]) -> bool:
+def has_word_that_announces_closing(line: Sequence[str]) -> bool:
     """Return whether ``line`` has a word with which people announce that they close an item, such as ``closing``."""
     return not _CLOSING_WORDS.isdisjoint(line)
 
 
-def _match_inverse_phrase(after: Sequence[str]) -> ConstructionMatch | None:
+def _match_relation_with_items_as_subject(after: Sequence[str]) -> SentencePatternMatch | None:
     """Return the relation that the words after the items state with the items as their subject, or None.
 
     Examples are ``#3 depends on this``, ``#3 is ready and closes this`` and ``#3 and #4 as its sub-tasks``.
@@ -337,12 +350,12 @@ def _match_inverse_phrase(after: Sequence[str]) -> ConstructionMatch | None:
         for end in range(min(len(after), begin + MAX_PHRASE_WORDS), begin, -1):
             phrase = " ".join(after[begin:end])
             if start == 0 and after[0] in ("as", "comme") and phrase in RELATION_LABELS:
-                return ConstructionMatch(RELATION_LABELS[phrase], True)
+                return SentencePatternMatch(RELATION_LABELS[phrase], True)
             word = _CLOSES if phrase in _SOLVING_VERBS else RELATION_PHRASES.get(phrase)
             if word and end < len(after) and after[end] in _OWN_ITEM_WORDS:
                 is_whole_item = DETAIL_NOUNS.isdisjoint(after[end + 1 : end + 2])
-                return ConstructionMatch(
-                    RelationWord(word.relation, not word.inverse), is_whole_item
+                return SentencePatternMatch(
+                    DirectedRelation(word.relation, not word.inverse), is_whole_item
                 )
     return None
 

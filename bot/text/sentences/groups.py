@@ -6,13 +6,17 @@ from itertools import pairwise, takewhile
 
 from bot.frozen import dataclass
 from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
-from bot.text.markdown.document import Block, Line
-from bot.text.mentions import LineMention, find_line_mentions
-from bot.text.relations import Grammar
-from bot.text.sentences.lookalikes import Likeness, Lookalike, merge_with_lookalikes
+from bot.text.markdown.document import BlockKind, VisibleLine
+from bot.text.mentions import MentionInLine, find_line_mentions
+from bot.text.relations import GrammarSettings
+from bot.text.sentences.lookalikes import (
+    ReferenceLikeness,
+    ReferenceLookalike,
+    merge_mentions_with_lookalikes,
+)
 from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token, tokenize
 
-GroupMember = LineMention | Lookalike
+GroupMember = MentionInLine | ReferenceLookalike
 """One element of a list of items: a real mention, or text that only looks like one."""
 
 _REMARK = r"(?: ?[\u2300-\u2bff\U0001f300-\U0001faff]\ufe0f?)?(?:\s{0,9}\([^()]{0,200}\))?"
@@ -53,7 +57,7 @@ _VISIBLE_ITEM_NUMBER = re.compile(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
-class ItemGroup:
+class ItemReferenceGroup:
     """A list of one or more items in a line, such as ``#3, #4 and #5``. Its text is ``line.text[begin:end]``."""
 
     members: Sequence[GroupMember]
@@ -68,16 +72,16 @@ class ItemGroup:
 
 
 @dataclass(frozen=True, slots=True)
-class GroupedLine:
+class LineWithItemGroups:
     """A line together with its lists of items and its tokens."""
 
-    line: Line
-    groups: Sequence[ItemGroup]
+    line: VisibleLine
+    groups: Sequence[ItemReferenceGroup]
     words: Sequence[Token]
     """The tokens of the line. Each of ``groups`` is a single token among them."""
 
     @property
-    def has_mention(self) -> bool:
+    def has_real_item_mention(self) -> bool:
         """Whether the line has a real mention, not only lookalikes."""
         return any(group.names for group in self.groups)
 
@@ -90,13 +94,15 @@ class GroupedLine:
         return bool(self.groups) and all(len(token.word) == 1 for token in before)
 
 
-def group_line_items(line: Line, source: str, grammar: Grammar) -> GroupedLine:
+def tokenize_line_and_group_items(
+    line: VisibleLine, source: str, grammar: GrammarSettings
+) -> LineWithItemGroups:
     """Find the mentions and lookalikes in ``line``, combine them into lists, and split the line into tokens.
 
     A line that addresses the bot has no items. A line without items gets tokens only if it is a cell of a
     table.
     """
-    members = merge_with_lookalikes(
+    members = merge_mentions_with_lookalikes(
         line, source, grammar, find_line_mentions(line, source, grammar)
     )
     if members and line.is_top_level_text_line() and _is_addressed_to_bot(line, source, grammar):
@@ -110,24 +116,30 @@ def group_line_items(line: Line, source: str, grammar: Grammar) -> GroupedLine:
             lists.append([member])
         reached = max(reached, member.end)
     parts = (
-        part for member_list in lists for part in _split_off_next_subject(member_list, line.text)
+        part
+        for member_list in lists
+        for part in _split_off_item_that_starts_next_clause(member_list, line.text)
     )
-    groups = [_build_group(part, line.text) for part in parts]
+    groups = [_build_item_reference_group(part, line.text) for part in parts]
     items = [
         Token(ITEM, group.begin, group.end, _classify_reference_style(group, line, source))
         for group in groups
     ]
-    if not groups and line.block is not Block.CELL:
-        return GroupedLine(line, groups, ())
-    return GroupedLine(line, groups, tokenize(line.text, items, line.find_line_break_tags(source)))
+    if not groups and line.block is not BlockKind.CELL:
+        return LineWithItemGroups(line, groups, ())
+    return LineWithItemGroups(
+        line, groups, tokenize(line.text, items, line.find_line_break_tags(source))
+    )
 
 
-def _is_addressed_to_bot(line: Line, source: str, grammar: Grammar) -> bool:
+def _is_addressed_to_bot(line: VisibleLine, source: str, grammar: GrammarSettings) -> bool:
     start, end = find_line_bounds(source, line.start)
     return is_addressed_to_bot(source[start:end], grammar.slug)
 
 
-def _split_off_next_subject(members: list[GroupMember], text: str) -> list[list[GroupMember]]:
+def _split_off_item_that_starts_next_clause(
+    members: list[GroupMember], text: str
+) -> list[list[GroupMember]]:
     """Return ``members`` as one list, or as two lists if the last item is the subject of the words that follow.
 
     An example of two lists is ``blocked by #3, and #4 has the details``.
@@ -141,15 +153,15 @@ def _split_off_next_subject(members: list[GroupMember], text: str) -> list[list[
     return [members]
 
 
-def _build_group(members: Sequence[GroupMember], text: str) -> ItemGroup:
+def _build_item_reference_group(members: Sequence[GroupMember], text: str) -> ItemReferenceGroup:
     begin = members[0].begin
     end = 0
     has_mention = False
     for member in members:
         end = max(end, member.end)
-        has_mention = has_mention or isinstance(member, LineMention) or member.mention is not None
-    choice = len(members) > 1 and _is_choice(members, text)
-    return ItemGroup(
+        has_mention = has_mention or isinstance(member, MentionInLine) or member.mention is not None
+    choice = len(members) > 1 and _is_either_or_list(members, text)
+    return ItemReferenceGroup(
         members=members,
         begin=begin,
         end=end,
@@ -159,7 +171,7 @@ def _build_group(members: Sequence[GroupMember], text: str) -> ItemGroup:
     )
 
 
-def _is_choice(members: Sequence[GroupMember], text: str) -> bool:
+def _is_either_or_list(members: Sequence[GroupMember], text: str) -> bool:
     """Return whether one item of the list is enough, as in ``#3, #4 or #5``.
 
     A mix such as ``#3 and #4 or #5`` is ambiguous, so all of its items are needed.
@@ -181,15 +193,21 @@ def _is_choice(members: Sequence[GroupMember], text: str) -> bool:
     return or_flags[-1] and all(listed)
 
 
-def _classify_reference_style(group: ItemGroup, line: Line, source: str) -> ReferenceStyle:
+def _classify_reference_style(
+    group: ItemReferenceGroup, line: VisibleLine, source: str
+) -> ReferenceStyle:
     """Return how the items of ``group`` are written: plainly, as a link with other words, as a lookalike and so on."""
     first = group.members[0]
     if not group.names:
-        likenesses = [member.likeness for member in group.members if isinstance(member, Lookalike)]
+        likenesses = [
+            member.likeness for member in group.members if isinstance(member, ReferenceLookalike)
+        ]
         return (
-            ReferenceStyle.LOOKALIKE if max(likenesses) is Likeness.ITEM else ReferenceStyle.ADDRESS
+            ReferenceStyle.LOOKALIKE
+            if max(likenesses) is ReferenceLikeness.ITEM
+            else ReferenceStyle.ADDRESS
         )
-    if isinstance(first, Lookalike):
+    if isinstance(first, ReferenceLookalike):
         return ReferenceStyle.PLAIN
     if _URL_INTO_ITEM.search(source, first.mention.start, first.mention.end):
         return ReferenceStyle.INSIDE

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_CONTAINS, RELATION_LABELS, RELATION_PHRASES
-from bot.text.relations import Grammar, RelationWord, get_default_relation_words
+from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
 from bot.text.sentences import constructions
 from bot.text.sentences.subjects import has_own_item_as_subject
 from bot.text.sentences.tokens import ITEM, NEW_LINE, Token
@@ -32,32 +32,36 @@ _IGNORED_TRAILING_WORDS = (
 """Words at the end of a label that do not change its meaning, as in ``Depends on one of these issues``."""
 
 
-def parse_label(line: Sequence[Token], grammar: Grammar) -> RelationWord | None:
+def parse_relation_from_label_tokens(
+    line: Sequence[Token], grammar: GrammarSettings
+) -> DirectedRelation | None:
     """Return the relation that the tokens of ``line`` state as a label, or None if they state none or are too many."""
     return (
-        parse_label_words([token.word for token in line], grammar)
+        parse_relation_from_label_words([token.word for token in line], grammar)
         if len(line) <= MAX_LABEL_WORDS
         else None
     )
 
 
-def parse_label_words(line: Sequence[str], grammar: Grammar) -> RelationWord | None:
+def parse_relation_from_label_words(
+    line: Sequence[str], grammar: GrammarSettings
+) -> DirectedRelation | None:
     """Return the relation that the words of ``line`` state as a label, or None."""
     plain = [word for word in line if word not in _IGNORED_PUNCTUATION]
     if "(" in plain:
         plain = plain[: plain.index("(")]
     if plain[:1] == ["blocked"] and not ITEM_KINDS.isdisjoint(plain[1:2]):
         return None  # "Blocked issues" may wait for this one
-    word = constructions.match_list_intro(plain)
+    word = constructions.match_relation_in_list_introduction(plain)
     while word is None and plain:
-        word = _match_final_phrase(plain, grammar)
+        word = _match_relation_phrase_at_end(plain, grammar)
         last = plain.pop()
         if last not in _IGNORED_TRAILING_WORDS and not last.isdigit():
             break
     return word
 
 
-def look_up_phrase(phrase: str, grammar: Grammar) -> RelationWord | None:
+def look_up_relation_of_phrase(phrase: str, grammar: GrammarSettings) -> DirectedRelation | None:
     """Return the relation that ``phrase`` means, or None. The policy's words take precedence over the built-in phrases.
 
     The default words for closing do not take precedence, since "Fixed #3" is about the past, except in a pull
@@ -77,11 +81,13 @@ def refers_to_own_item(line: Sequence[Token]) -> bool:
     return 0 < len(plain) <= 3 and plain[0] in DEMONSTRATIVES and ITEM not in plain
 
 
-def _match_final_phrase(words: Sequence[str], grammar: Grammar) -> RelationWord | None:
+def _match_relation_phrase_at_end(
+    words: Sequence[str], grammar: GrammarSettings
+) -> DirectedRelation | None:
     """Return the relation that the last words of ``words`` state for the text's own item, or None."""
     for begin in range(max(0, len(words) - MAX_PHRASE_WORDS), len(words)):
         phrase = " ".join(words[begin:])
-        word = look_up_phrase(phrase, grammar) or RELATION_LABELS.get(phrase)
+        word = look_up_relation_of_phrase(phrase, grammar) or RELATION_LABELS.get(phrase)
         if word is not None:
             parts = (
                 word == MEANS_CONTAINS
@@ -93,5 +99,5 @@ def _match_final_phrase(words: Sequence[str], grammar: Grammar) -> RelationWord 
         for begin in range(max(0, len(words) - 1 - MAX_PHRASE_WORDS), len(words) - 1):
             word = RELATION_PHRASES.get(" ".join(words[begin:-1]))
             if word is not None:
-                return RelationWord(word.relation, not word.inverse)
+                return DirectedRelation(word.relation, not word.inverse)
     return None

@@ -6,12 +6,12 @@ from dataclasses import dataclass, replace
 
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import HeadingTopic, classify_heading
-from bot.text.markdown.document import Block, Line
+from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.mentions import count_possible_mentions
 from bot.text.phrases import MEANS_BLOCKS, MEANS_DEPENDS_ON, VAGUE_LABELS
-from bot.text.relations import Grammar, RelationWord
-from bot.text.sentences.groups import ONE_OF, GroupedLine
-from bot.text.sentences.labels import parse_label
+from bot.text.relations import DirectedRelation, GrammarSettings
+from bot.text.sentences.groups import ONE_OF, LineWithItemGroups
+from bot.text.sentences.labels import parse_relation_from_label_tokens
 from bot.text.sentences.tokens import tokenize
 from bot.text.sentences.word_lists import (
     DEMONSTRATIVES,
@@ -44,10 +44,10 @@ _NO_BLOCKERS = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class ListLabel:
+class ListLabelMeaning:
     """The relation that a heading or label states for the entries below it."""
 
-    word: RelationWord | None
+    word: DirectedRelation | None
     """The stated relation. If it is None, the label only weakens the entries' own statements: ``Options:``
     makes them guesses.
     """
@@ -65,40 +65,42 @@ class ListLabel:
 class ListLabelTracker:
     """Tracks the label that applies to the current line. The lines of a text are passed in one after the other."""
 
-    grammar: Grammar
-    _heading_label: ListLabel | None = None
-    _lead_in: tuple[int, ListLabel | None] | None = None
+    grammar: GrammarSettings
+    _heading_label: ListLabelMeaning | None = None
+    _lead_in: tuple[int, ListLabelMeaning | None] | None = None
     """The depth of the line that introduces the current list, and what that line states."""
     _previous_end: int = -9
     _previous_depth: int = 0
-    _dependency_heading: tuple[int, ListLabel | None] = (0, None)
+    _dependency_heading: tuple[int, ListLabelMeaning | None] = (0, None)
     """The level of the latest heading that is about dependencies, and what that heading states."""
     _item_entry_depth: int | None = None
     """The depth of the enclosing entry, if that began with an item."""
-    _pending_blocker_label: ListLabel | None = None
+    _pending_blocker_label: ListLabelMeaning | None = None
     """A label such as "Blocked by" whose list has not begun yet."""
 
-    def advance_to_line(self, parsed_line: GroupedLine, source: str) -> ListLabel | None:
+    def advance_to_line(
+        self, parsed_line: LineWithItemGroups, source: str
+    ) -> ListLabelMeaning | None:
         """Move on to the next line, and return the label that applies to its items, or None."""
         line = parsed_line.line
-        if line.block is Block.HEADING:
+        if line.block is BlockKind.HEADING:
             self._enter_heading(line, source, has_items=bool(parsed_line.groups))
             return None
         is_nested = self._item_entry_depth is not None and line.depth > self._item_entry_depth
         if not is_nested:
             self._item_entry_depth = (
                 line.depth
-                if line.depth and parsed_line.starts_with_item and parsed_line.has_mention
+                if line.depth and parsed_line.starts_with_item and parsed_line.has_real_item_mention
                 else None
             )
         list_label = self._advance_to_body_line(parsed_line, source)
         if is_nested and list_label is None:
-            list_label = ListLabel(None)
+            list_label = ListLabelMeaning(None)
         if list_label is None or list_label.word or _is_in_list(line, source):
             return list_label
         return None
 
-    def _enter_heading(self, heading: Line, source: str, *, has_items: bool) -> None:
+    def _enter_heading(self, heading: VisibleLine, source: str, *, has_items: bool) -> None:
         """Begin the section below ``heading``, and record what the heading states for the items in it."""
         level = source.count("#", find_line_bounds(source, heading.start)[0], heading.start)
         list_label = None if has_items else _parse_list_label(heading, self.grammar)
@@ -113,7 +115,9 @@ class ListLabelTracker:
         self._item_entry_depth = None
         self._pending_blocker_label = list_label if _is_blocker_label(list_label) else None
 
-    def _advance_to_body_line(self, parsed_line: GroupedLine, source: str) -> ListLabel | None:
+    def _advance_to_body_line(
+        self, parsed_line: LineWithItemGroups, source: str
+    ) -> ListLabelMeaning | None:
         """Update the labels for a line that is not a heading. If the line has items, return the label that
         applies to them.
         """
@@ -139,7 +143,7 @@ class ListLabelTracker:
             ):
                 self._pending_blocker_label = None
             return self.get_current_label()
-        list_label = self._read_lead_in(line)
+        list_label = self._read_line_that_introduces_list(line)
         if list_label is not None:
             self._lead_in = (line.depth, list_label)
         elif self._lead_in is None or line.depth <= self._lead_in[0]:
@@ -151,7 +155,7 @@ class ListLabelTracker:
             )
         return None
 
-    def _read_lead_in(self, line: Line) -> ListLabel | None:
+    def _read_line_that_introduces_list(self, line: VisibleLine) -> ListLabelMeaning | None:
         """Return what a line without items states for the list below it.
 
         Between "Blocked by" and its first list, only another label or a denial changes what the list means.
@@ -178,7 +182,7 @@ class ListLabelTracker:
             else pending_label
         )
 
-    def _continues_dependency_list(self, parsed_line: GroupedLine) -> bool:
+    def _continues_dependency_list(self, parsed_line: LineWithItemGroups) -> bool:
         """Return whether a paragraph is one more value of ``Depends on:``, because it begins with items and
         is not a sentence.
         """
@@ -192,54 +196,62 @@ class ListLabelTracker:
         end = parsed_line.groups[0].end
         return not parsed_line.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
 
-    def get_current_label(self) -> ListLabel | None:
+    def get_current_label(self) -> ListLabelMeaning | None:
         """Return the label that applies at this point, for example to a table: that of the introducing line,
         or else the heading's.
         """
         return self._lead_in[1] if self._lead_in is not None else self._heading_label
 
 
-def _parse_list_label(line: Line, grammar: Grammar) -> ListLabel | None:
+def _parse_list_label(line: VisibleLine, grammar: GrammarSettings) -> ListLabelMeaning | None:
     """Return what ``line`` states as the label of a list, or None if it states nothing."""
     if len(line.text) > MAX_LIST_LABEL_CHARS:
         return None
     words = tokenize(line.text)
     plain_words = [token.word for token in words if token.word.isalpha()]
-    meaning = parse_label(words, grammar)
-    if 0 < len(plain_words) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
+    meaning = parse_relation_from_label_tokens(words, grammar)
+    if 0 < len(plain_words) <= 2 and (line.block is BlockKind.HEADING or words[-1].word == ":"):
         if plain_words[0] in RETRACTION_WORDS and (
             len(plain_words) == 1 or plain_words[1] in VAGUE_LABELS
         ):
-            return ListLabel(None, void=True) if line.block is not Block.HEADING else None
+            return (
+                ListLabelMeaning(None, void=True) if line.block is not BlockKind.HEADING else None
+            )
         if plain_words[-1] in OPTION_NOUNS:
-            return ListLabel(None)
+            return ListLabelMeaning(None)
     if meaning is None or meaning.relation is Relation.CLOSES:
         return None
     alternatives_id = line.start + 1 if _ONE_OF_OR_EITHER.search(line.text) else 0
-    return ListLabel(
+    return ListLabelMeaning(
         meaning, line.folded or not VAGUE_LABELS.isdisjoint(plain_words), alternatives_id
     )
 
 
-def drop_blocker_lead_ins(lines: Iterable[Line], grammar: Grammar) -> Iterator[Line]:
+def drop_prose_between_blocker_label_and_list(
+    lines: Iterable[VisibleLine], grammar: GrammarSettings
+) -> Iterator[VisibleLine]:
     """Yield ``lines`` without the sentences between "Blocked by" and its list, so that a plan takes none of
     them for a label of work.
     """
-    previous: Line | None = None
+    previous: VisibleLine | None = None
     for line in lines:
-        if previous is None or not _leads_into_blockers(previous, line, grammar):
+        if previous is None or not _is_prose_between_blocker_label_and_list(
+            previous, line, grammar
+        ):
             previous = line
             yield line
-        elif previous.block is not Block.HEADING:
+        elif previous.block is not BlockKind.HEADING:
             previous = None
 
 
-def _leads_into_blockers(previous: Line, line: Line, grammar: Grammar) -> bool:
+def _is_prose_between_blocker_label_and_list(
+    previous: VisibleLine, line: VisibleLine, grammar: GrammarSettings
+) -> bool:
     """Return whether ``line`` is a sentence between the label ``previous``, such as "Blocked by", and its list."""
     if (
         previous.depth
         or line.depth
-        or line.block is Block.HEADING
+        or line.block is BlockKind.HEADING
         or line.anchors
         or count_possible_mentions(line.text)
     ):
@@ -250,11 +262,11 @@ def _leads_into_blockers(previous: Line, line: Line, grammar: Grammar) -> bool:
         return False
     own_label = _parse_list_label(line, grammar)
     return not _cancels_blocker_label(
-        line, own_label, under_heading=previous.block is Block.HEADING
+        line, own_label, under_heading=previous.block is BlockKind.HEADING
     )
 
 
-def _is_blocker_label(list_label: ListLabel | None) -> bool:
+def _is_blocker_label(list_label: ListLabelMeaning | None) -> bool:
     """Return whether a label certainly introduces blockers. "Dependencies" may also list packages, or what
     waits for this item.
     """
@@ -266,7 +278,9 @@ def _is_blocker_label(list_label: ListLabel | None) -> bool:
     )
 
 
-def _cancels_blocker_label(line: Line, own_label: ListLabel | None, *, under_heading: bool) -> bool:
+def _cancels_blocker_label(
+    line: VisibleLine, own_label: ListLabelMeaning | None, *, under_heading: bool
+) -> bool:
     """Return whether ``line`` denies that blockers follow, or is a label for something else.
 
     ``own_label`` is what the line means if it is read as a label.
@@ -293,7 +307,7 @@ def _cancels_blocker_label(line: Line, own_label: ListLabel | None, *, under_hea
     )
 
 
-def _is_in_list(line: Line, source: str) -> bool:
+def _is_in_list(line: VisibleLine, source: str) -> bool:
     """Return whether ``line`` has a list marker or is indented.
 
     The depth of the line does not show this, since Markdown also joins an unindented line to the entry above.
@@ -303,7 +317,9 @@ def _is_in_list(line: Line, source: str) -> bool:
     )
 
 
-def _inherit_heading_label(heading_label: ListLabel | None, line: Line) -> ListLabel | None:
+def _inherit_heading_label(
+    heading_label: ListLabelMeaning | None, line: VisibleLine
+) -> ListLabelMeaning | None:
     """Return what a heading still states for a list after ``line``, which is an introducing sentence or the
     name of a group.
     """

@@ -8,21 +8,21 @@ from collections.abc import Iterator, Sequence
 from enum import IntEnum
 
 from bot.frozen import dataclass
-from bot.text.markdown.document import Line
+from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import (
     ITEM_KIND_PATTERN,
     TRAILING_PUNCTUATION,
-    LineMention,
-    Mention,
+    ItemMention,
+    MentionInLine,
     count_possible_mentions,
-    parse_reference,
+    parse_single_item_reference,
 )
 from bot.text.phrases import RELATION_LABELS, RELATION_PHRASES
-from bot.text.relations import Grammar, get_default_relation_words, normalize_words
+from bot.text.relations import GrammarSettings, get_default_relation_words, normalize_words
 from bot.text.sentences.word_lists import COMMON_WORDS, make_word_set
 
 
-class Likeness(IntEnum):
+class ReferenceLikeness(IntEnum):
     """How closely a lookalike resembles a reference to an item. A higher value is a closer resemblance."""
 
     ADDRESS = 0
@@ -34,7 +34,7 @@ class Likeness(IntEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Lookalike:
+class ReferenceLookalike:
     """Text that looks like a reference but names no item for certain.
 
     Its visible text is ``line.text[begin:end]``, which is ``source[span[0]:span[1]]`` in the source.
@@ -45,8 +45,8 @@ class Lookalike:
     span: tuple[int, int]
     meant: str | None = None
     """The reference that the writer may have meant."""
-    likeness: Likeness = Likeness.ITEM
-    mention: Mention | None = None
+    likeness: ReferenceLikeness = ReferenceLikeness.ITEM
+    mention: ItemMention | None = None
     """The ``#29`` of ``QUAYSIDE #29``, which is an item of this repository if the word before it is not a name."""
 
 
@@ -108,7 +108,7 @@ _ORDINARY_WORDS = COMMON_WORDS | {
 """The common words and the words of relation phrases. None of them is taken for the name of a repository."""
 
 
-def may_contain_reference(source: str, grammar: Grammar) -> bool:
+def may_contain_reference(source: str, grammar: GrammarSettings) -> bool:
     """Return False if ``source`` has neither a mention nor anything that looks like one.
 
     This quick test needs no Markdown parser.
@@ -117,34 +117,37 @@ def may_contain_reference(source: str, grammar: Grammar) -> bool:
         return True
     bare = source.replace("*", "").replace("~", "")
     return any(
-        _is_item_kind_or_alias(match["name"].strip("_"), grammar)
-        or _is_item_kind_or_alias(match["name"], grammar)
+        _is_item_kind_or_repository_alias(match["name"].strip("_"), grammar)
+        or _is_item_kind_or_repository_alias(match["name"], grammar)
         for text in {bare, bare.replace("_", ""), bare.replace("_", " ")}
-        for match in _find_names_with_numbers(text)
+        for match in _find_words_followed_by_number(text)
     )
 
 
-def merge_with_lookalikes(
-    line: Line, source: str, grammar: Grammar, mentions: Sequence[LineMention]
-) -> list[LineMention | Lookalike]:
+def merge_mentions_with_lookalikes(
+    line: VisibleLine, source: str, grammar: GrammarSettings, mentions: Sequence[MentionInLine]
+) -> list[MentionInLine | ReferenceLookalike]:
     """Return the ``mentions`` of ``line`` together with its lookalikes, in the order of the text."""
-    members: list[LineMention | Lookalike] = [
-        _demote_mention_after_name(line, sighting, grammar) for sighting in mentions
+    members: list[MentionInLine | ReferenceLookalike] = [
+        _make_lookalike_if_after_unknown_repository(line, sighting, grammar)
+        for sighting in mentions
     ]
-    text = _mask_spans(line.text, members)
+    text = _mask_recognized_references(line.text, members)
     if (
         not line.anchors
         and not _REFERENCE_SHAPE_HINT.search(text)
         and not _NUMBER_HINT.search(text)
     ):
         return members
-    linked = [*_find_link_lookalikes(line, text)] if line.anchors else []
-    text = _mask_spans(text, linked)
-    shaped = [*_find_shaped_lookalikes(line, text, source, grammar)]
+    linked = [*_find_lookalikes_in_hyperlinks(line, text)] if line.anchors else []
+    text = _mask_recognized_references(text, linked)
+    shaped = [*_find_bare_urls_and_reference_shaped_words(line, text, source, grammar)]
     members += (
         *linked,
         *shaped,
-        *_find_numbered_lookalikes(line, _mask_spans(text, shaped), grammar),
+        *_find_references_missing_hash_sign(
+            line, _mask_recognized_references(text, shaped), grammar
+        ),
     )
     return (
         sorted(members, key=lambda member: member.begin)
@@ -153,7 +156,9 @@ def merge_with_lookalikes(
     )
 
 
-def _mask_spans(text: str, members: Sequence[LineMention | Lookalike]) -> str:
+def _mask_recognized_references(
+    text: str, members: Sequence[MentionInLine | ReferenceLookalike]
+) -> str:
     """Return ``text`` with ``_MASK_CHARACTER`` in place of every character of ``members``, which must be in order."""
     if not members:
         return text
@@ -169,9 +174,9 @@ def _mask_spans(text: str, members: Sequence[LineMention | Lookalike]) -> str:
     return "".join(parts) + text[position:]
 
 
-def _demote_mention_after_name(
-    line: Line, sighting: LineMention, grammar: Grammar
-) -> LineMention | Lookalike:
+def _make_lookalike_if_after_unknown_repository(
+    line: VisibleLine, sighting: MentionInLine, grammar: GrammarSettings
+) -> MentionInLine | ReferenceLookalike:
     """Return a lookalike if the mention follows what may be a repository's name, and otherwise ``sighting`` itself.
 
     ``QUAYSIDE #29`` becomes a lookalike, but ``the public API #29`` does not, since a name follows no noun or
@@ -199,27 +204,27 @@ def _demote_mention_after_name(
     if earlier and earlier[-1].isalpha() and normalize_words(earlier[-1]) not in _ORDINARY_WORDS:
         return sighting
     begin = position - 1 - len(word)
-    return Lookalike(
+    return ReferenceLookalike(
         begin, sighting.end, line.to_source_span(begin, sighting.end), mention=sighting.mention
     )
 
 
-def _find_link_lookalikes(line: Line, text: str) -> Iterator[Lookalike]:
+def _find_lookalikes_in_hyperlinks(line: VisibleLine, text: str) -> Iterator[ReferenceLookalike]:
     """Yield a lookalike for each link to an absolute URL whose text is not blank and contains no mention."""
     for anchor in line.anchors:
         label = text[anchor.first : anchor.last]
         if "://" in anchor.href and _MASK_CHARACTER not in label and label.strip(" \x00\x02"):
-            yield Lookalike(
+            yield ReferenceLookalike(
                 anchor.first,
                 anchor.last,
                 (anchor.start, anchor.end),
-                likeness=_classify_url(anchor.href),
+                likeness=_classify_url_as_item_branch_or_other(anchor.href),
             )
 
 
-def _find_shaped_lookalikes(
-    line: Line, text: str, source: str, grammar: Grammar
-) -> Iterator[Lookalike]:
+def _find_bare_urls_and_reference_shaped_words(
+    line: VisibleLine, text: str, source: str, grammar: GrammarSettings
+) -> Iterator[ReferenceLookalike]:
     """Yield a lookalike for each bare URL in ``text``, and for each word or inline code that is shaped like a
     reference.
     """
@@ -230,53 +235,62 @@ def _find_shaped_lookalikes(
         if match["url"]:
             url = match["url"].rstrip(TRAILING_PUNCTUATION)
             end = begin + len(url)
-            yield Lookalike(
-                begin, end, line.to_source_span(begin, end), likeness=_classify_url(url)
+            yield ReferenceLookalike(
+                begin,
+                end,
+                line.to_source_span(begin, end),
+                likeness=_classify_url_as_item_branch_or_other(url),
             )
         elif match["code"]:
             code = line.read_inline_code(begin, source) + match["code"][1:]
-            if parse_reference(code, 0, grammar):
-                yield Lookalike(begin, end, line.to_source_span(begin, end), code)
+            if parse_single_item_reference(code, 0, grammar):
+                yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), code)
             elif len(code) < 300 and _looks_like_item_reference(
                 _REFERENCE_SHAPES.fullmatch(code), grammar
             ):
-                yield Lookalike(begin, end, line.to_source_span(begin, end))
-        elif _looks_like_item_reference(match, grammar) and _is_unbroken(line, begin, end):
+                yield ReferenceLookalike(begin, end, line.to_source_span(begin, end))
+        elif _looks_like_item_reference(match, grammar) and _is_free_of_markup_or_has_hash_sign(
+            line, begin, end
+        ):
             name = match["name"] or match["key"] or ""
             number = match["apart"] or match["keyed"]
-            meant = _suggest_reference(name, number, grammar) if number else None
-            yield Lookalike(begin, end, line.to_source_span(begin, end), meant)
+            meant = _suggest_corrected_reference(name, number, grammar) if number else None
+            yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), meant)
 
 
-def _looks_like_item_reference(match: re.Match[str] | None, grammar: Grammar) -> bool:
+def _looks_like_item_reference(match: re.Match[str] | None, grammar: GrammarSettings) -> bool:
     """Return whether a match of ``_REFERENCE_SHAPES`` may mean an item, unlike ``UTF-8`` or ``C#``."""
     if match is None or match["code"]:
         return False
     if match["url"]:
-        return _classify_url(match["url"]) is Likeness.ITEM
+        return _classify_url_as_item_branch_or_other(match["url"]) is ReferenceLikeness.ITEM
     if (match["key"] or match["name"]) in _STANDARD_NAMES:
         return False
-    return not (match["empty"] and match["name"]) or _is_item_kind_or_alias(
+    return not (match["empty"] and match["name"]) or _is_item_kind_or_repository_alias(
         match["name"], grammar
     )  # "C#"
 
 
-def _find_numbered_lookalikes(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
+def _find_references_missing_hash_sign(
+    line: VisibleLine, text: str, grammar: GrammarSettings
+) -> Iterator[ReferenceLookalike]:
     """Yield a lookalike for each kind of item or alias of a repository that a number follows without ``#``,
     as in ``PR 31``.
     """
     reached = 0
-    for match in _find_names_with_numbers(text):
+    for match in _find_words_followed_by_number(text):
         name = match["name"]
         (begin, end) = match.span()
-        if begin >= reached and _is_item_kind_or_alias(name, grammar):
+        if begin >= reached and _is_item_kind_or_repository_alias(name, grammar):
             reached = end
             is_own_repository = name.casefold() not in grammar.aliases
-            meant = _suggest_reference("" if is_own_repository else name, match["number"], grammar)
-            yield Lookalike(begin, end, line.to_source_span(begin, end), meant)
+            meant = _suggest_corrected_reference(
+                "" if is_own_repository else name, match["number"], grammar
+            )
+            yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), meant)
 
 
-def _find_names_with_numbers(text: str) -> Iterator[re.Match[str]]:
+def _find_words_followed_by_number(text: str) -> Iterator[re.Match[str]]:
     """Yield all matches of ``_NAME_AND_NUMBER``, including overlapping ones: ``on PR 31`` contains ``PR 31``."""
     position = 0 if _NUMBER_HINT.search(text) else len(text)
     while match := _NAME_AND_NUMBER.search(text, position):
@@ -284,11 +298,11 @@ def _find_names_with_numbers(text: str) -> Iterator[re.Match[str]]:
         position = match.end("name")
 
 
-def _is_item_kind_or_alias(word: str, grammar: Grammar) -> bool:
+def _is_item_kind_or_repository_alias(word: str, grammar: GrammarSettings) -> bool:
     return word.casefold() in _ITEM_KIND_WORDS or word.casefold() in grammar.aliases
 
 
-def _is_unbroken(line: Line, begin: int, end: int) -> bool:
+def _is_free_of_markup_or_has_hash_sign(line: VisibleLine, begin: int, end: int) -> bool:
     """Return whether ``line.text[begin:end]`` is as long as its source, so that no markup interrupts it, or
     contains a ``#``.
     """
@@ -296,17 +310,17 @@ def _is_unbroken(line: Line, begin: int, end: int) -> bool:
     return stop - start == end - begin or "#" in line.text[begin:end]
 
 
-def _suggest_reference(name: str, number: str, grammar: Grammar) -> str | None:
+def _suggest_corrected_reference(name: str, number: str, grammar: GrammarSettings) -> str | None:
     """Return the reference ``name#number`` that the writer may have meant, or None if it would not be a valid one."""
     written = f"{name}#{number}"
     if not name:
         return written if len(number) <= 10 and number[0] != "0" else None
     if name.casefold() not in grammar.aliases:
         return None
-    return written if parse_reference(written, 0, grammar) else None
+    return written if parse_single_item_reference(written, 0, grammar) else None
 
 
-def _classify_url(url: str) -> Likeness:
+def _classify_url_as_item_branch_or_other(url: str) -> ReferenceLikeness:
     if _ITEM_URL.search(url[:300]):
-        return Likeness.ITEM
-    return Likeness.BRANCH if _BRANCH_URL.search(url) else Likeness.ADDRESS
+        return ReferenceLikeness.ITEM
+    return ReferenceLikeness.BRANCH if _BRANCH_URL.search(url) else ReferenceLikeness.ADDRESS

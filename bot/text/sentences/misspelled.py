@@ -4,16 +4,16 @@ from collections import defaultdict
 from functools import cache
 
 from bot.text.phrases import RELATION_PHRASES
-from bot.text.relations import RelationWord
+from bot.text.relations import DirectedRelation
 
 _MIN_PHRASE_LETTERS = 9
 """The length of the shortest phrase that is corrected. Shorter phrases are too similar to other words."""
 
 
-def match_misspelled_phrase(written: str) -> RelationWord | None:
+def match_misspelled_phrase(written: str) -> DirectedRelation | None:
     """Return the relation that ``written`` means if it is a phrase with one typo, such as ``bloked by``, or None."""
     candidates = (
-        _build_phrase_index().get((written[:1], len(written)), ())
+        _index_phrases_by_first_letter_and_length().get((written[:1], len(written)), ())
         if len(written) >= _MIN_PHRASE_LETTERS
         else ()
     )
@@ -28,7 +28,7 @@ def match_misspelled_phrase(written: str) -> RelationWord | None:
 
 
 @cache
-def _build_phrase_index() -> dict[tuple[str, int], list[str]]:
+def _index_phrases_by_first_letter_and_length() -> dict[tuple[str, int], list[str]]:
     """Return a table from a first letter and a length to the phrases that a text with that letter and length
     may mean.
     """

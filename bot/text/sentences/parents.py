@@ -9,8 +9,8 @@ from collections.abc import Sequence
 
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import MEANS_CONTAINS, MEANS_PART_OF
-from bot.text.relations import RelationWord
-from bot.text.sentences.groups import GroupedLine, GroupMember
+from bot.text.relations import DirectedRelation
+from bot.text.sentences.groups import GroupMember, LineWithItemGroups
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import (
     ARTICLES,
@@ -107,7 +107,7 @@ _CITATION_WORDS = (
 
 def parse_parent_or_child_relation(
     before: Sequence[str], rest: Sequence[str]
-) -> RelationWord | None:
+) -> DirectedRelation | None:
     """Return the relation if a sentence calls its first items the parent or the children of the text's own
     item, or None.
     """
@@ -119,7 +119,7 @@ def parse_parent_or_child_relation(
     return MEANS_CONTAINS if _CHILDREN_SENTENCE.match(sentence) else None
 
 
-def find_marked_parent(named: GroupedLine) -> GroupMember | None:
+def find_item_marked_as_parent(named: LineWithItemGroups) -> GroupMember | None:
     """Return the item that ``(parent)`` follows, in a line that only cites items."""
     group = named.groups[0]
     if not _CITATION_WORDS.issuperset(

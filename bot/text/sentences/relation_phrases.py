@@ -5,8 +5,8 @@ from collections.abc import Sequence
 
 from bot.frozen import dataclass
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_DEPENDS_ON, RELATION_LABELS, RELATION_PHRASES
-from bot.text.relations import Grammar, RelationWord, get_default_relation_words
-from bot.text.sentences.labels import look_up_phrase, parse_label_words
+from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
+from bot.text.sentences.labels import look_up_relation_of_phrase, parse_relation_from_label_words
 from bot.text.sentences.misspelled import match_misspelled_phrase
 from bot.text.sentences.subjects import extract_last_clause
 from bot.text.sentences.tokens import ITEM
@@ -62,19 +62,21 @@ _ALMOST_WORDS = make_word_set("partly partially mostly almost nearly half presqu
 
 
 @dataclass(frozen=True, slots=True)
-class PhraseMatch:
+class RelationPhraseMatch:
     """A relation phrase that was found in a sentence: the words at ``[begin:end]`` mean the relation ``word``."""
 
     begin: int
     end: int
-    word: RelationWord
+    word: DirectedRelation
     direct: bool = True
     """Whether no other noun stands between the phrase and the items."""
     described: bool = False
     """Whether only a name for the item stands between the phrase and the items, as in ``the parser PR #3``."""
 
 
-def find_phrase_before_items(before: Sequence[str], grammar: Grammar) -> PhraseMatch | None:
+def find_phrase_before_items(
+    before: Sequence[str], grammar: GrammarSettings
+) -> RelationPhraseMatch | None:
     """Return the relation phrase among the words ``before`` the items that refers to those items, or None."""
     end = len(before)
     lacks_nearby_hint = end > _MAX_NOUN_PHRASE_WORDS and _PHRASE_HINT_WORDS.isdisjoint(
@@ -98,18 +100,23 @@ def find_phrase_before_items(before: Sequence[str], grammar: Grammar) -> PhraseM
             return (
                 _find_label_before_colon(before, grammar)
                 or _find_misspelled_label(before)
-                or _find_phrase_before_noun(before)
+                or _find_phrase_separated_from_items_by_noun(before)
             )
     if before[phrase.begin : phrase.end] == ["blocked"] and not ITEM_KINDS.isdisjoint(
         before[end : end + 1]
     ):
-        return PhraseMatch(
-            phrase.begin, end, RelationWord(MEANS_DEPENDS_ON.relation, inverse=True), direct=False
+        return RelationPhraseMatch(
+            phrase.begin,
+            end,
+            DirectedRelation(MEANS_DEPENDS_ON.relation, inverse=True),
+            direct=False,
         )
     return phrase
 
 
-def refers_to_whole_items(before: Sequence[str], rest: Sequence[str], phrase: PhraseMatch) -> bool:
+def is_about_whole_items_not_parts(
+    before: Sequence[str], rest: Sequence[str], phrase: RelationPhraseMatch
+) -> bool:
     """Return whether ``phrase`` is about the items as a whole, unlike in ``#3 task 2``, ``the #3 checkout``
     or ``#3 only partly``.
     """
@@ -140,7 +147,9 @@ def _is_partial_or_deferred_fix(before: Sequence[str], rest: Sequence[str]) -> b
     return partly or "todo" in before or _LATER.match(" ".join(rest[:4])) is not None
 
 
-def _find_phrase_ending_at(before: Sequence[str], end: int, grammar: Grammar) -> PhraseMatch | None:
+def _find_phrase_ending_at(
+    before: Sequence[str], end: int, grammar: GrammarSettings
+) -> RelationPhraseMatch | None:
     """Return the longest relation phrase in ``before`` that ends at the index ``end``, or None.
 
     A label counts only if a sign such as a colon follows it, or if it begins the sentence.
@@ -153,17 +162,17 @@ def _find_phrase_ending_at(before: Sequence[str], end: int, grammar: Grammar) ->
         if uses_default_words and before[begin] not in _PHRASE_FIRST_WORDS:
             continue
         phrase = " ".join(before[begin:end])
-        word = look_up_phrase(phrase, grammar)
+        word = look_up_relation_of_phrase(phrase, grammar)
         if word is None and (has_label_separator or begin == 0):
             word = RELATION_LABELS.get(phrase)
         if word is None and has_label_separator and begin == 0:
             word = grammar.words.get(phrase)
         if word is not None:
-            return PhraseMatch(begin, end, word)
+            return RelationPhraseMatch(begin, end, word)
     return None
 
 
-def _find_phrase_before_noun(before: Sequence[str]) -> PhraseMatch | None:
+def _find_phrase_separated_from_items_by_noun(before: Sequence[str]) -> RelationPhraseMatch | None:
     """Return the relation phrase that a noun separates from the items, as in ``needs the new buckets from
     #3``, or None.
     """
@@ -180,10 +189,10 @@ def _find_phrase_before_noun(before: Sequence[str]) -> PhraseMatch | None:
             phrase = " ".join(before[begin:end])
             word = RELATION_PHRASES.get(phrase)
             if word and word.relation not in _DIRECT_OBJECT_RELATIONS:
-                if word == MEANS_DEPENDS_ON and _names_item_completion(before[end:]):
-                    return PhraseMatch(begin, end, word)
-                if _is_name_for_item(before[end:]):
-                    return PhraseMatch(begin, end, word, described=True)
+                if word == MEANS_DEPENDS_ON and _is_noun_for_item_completion(before[end:]):
+                    return RelationPhraseMatch(begin, end, word)
+                if _is_noun_phrase_that_names_item(before[end:]):
+                    return RelationPhraseMatch(begin, end, word, described=True)
                 has_article = before[end] in ARTICLES or before[end - 1] in (
                     "du",
                     "des",
@@ -196,11 +205,11 @@ def _find_phrase_before_noun(before: Sequence[str]) -> PhraseMatch | None:
                     or phrase in get_default_relation_words()
                     or (word == MEANS_DEPENDS_ON and not begin)
                 ):
-                    return PhraseMatch(begin, end, word, direct=False)
+                    return RelationPhraseMatch(begin, end, word, direct=False)
     return None
 
 
-def _names_item_completion(noun: Sequence[str]) -> bool:
+def _is_noun_for_item_completion(noun: Sequence[str]) -> bool:
     """Return whether the words of ``noun`` name the completion of the item, as in ``the merge of #3``, ``la
     livraison de #3`` or ``the fix #3``.
     """
@@ -214,7 +223,7 @@ def _names_item_completion(noun: Sequence[str]) -> bool:
     )
 
 
-def _is_name_for_item(noun: Sequence[str]) -> bool:
+def _is_noun_phrase_that_names_item(noun: Sequence[str]) -> bool:
     """Return whether the words of ``noun`` only give the item a name, as in ``the parser PR #3`` or ``the
     tooling epic (#1)``.
     """
@@ -226,18 +235,20 @@ def _is_name_for_item(noun: Sequence[str]) -> bool:
     return 0 < len(name) <= 4 and plain and name[-1] in ITEM_KINDS
 
 
-def _find_label_before_colon(before: Sequence[str], grammar: Grammar) -> PhraseMatch | None:
+def _find_label_before_colon(
+    before: Sequence[str], grammar: GrammarSettings
+) -> RelationPhraseMatch | None:
     """Return the label of several words before a colon or similar sign, as in ``Known duplicates of this
     issue: #3``, or None.
     """
     if not before or before[-1] not in LABEL_SEPARATORS:
         return None
     begin = len(before) - 1 - len(extract_last_clause(before[:-1]))
-    word = parse_label_words(before[begin:-1], grammar)
-    return PhraseMatch(begin, len(before) - 1, word) if word is not None else None
+    word = parse_relation_from_label_words(before[begin:-1], grammar)
+    return RelationPhraseMatch(begin, len(before) - 1, word) if word is not None else None
 
 
-def _find_misspelled_label(before: Sequence[str]) -> PhraseMatch | None:
+def _find_misspelled_label(before: Sequence[str]) -> RelationPhraseMatch | None:
     """Return the label before the items that has one wrong, missing, added or swapped letter, as in ``bloked
     by #3``, or None.
     """
@@ -248,4 +259,4 @@ def _find_misspelled_label(before: Sequence[str]) -> PhraseMatch | None:
     if not 2 <= end - begin <= 4 or ITEM in before[begin:]:
         return None
     word = match_misspelled_phrase(" ".join(before[begin:end]))
-    return PhraseMatch(begin, end, word) if word is not None else None
+    return RelationPhraseMatch(begin, end, word) if word is not None else None

@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from bot.text.bot_address import find_line_bounds
-from bot.text.markdown.document import Block, Line
-from bot.text.mentions import LineMention
-from bot.text.relations import RelationWord
+from bot.text.markdown.document import BlockKind, VisibleLine
+from bot.text.mentions import MentionInLine
+from bot.text.relations import DirectedRelation
 from bot.text.sentences.clauses import StatedRelation
-from bot.text.sentences.groups import GroupedLine
+from bot.text.sentences.groups import LineWithItemGroups
 from bot.vocabulary import Relation
 
 MAX_STACK_ENTRIES = 200
@@ -38,14 +38,16 @@ signs of a stack.
 """
 
 
-def find_stack_statements(lines: Sequence[GroupedLine], source: str) -> dict[int, StatedRelation]:
+def find_dependencies_in_pull_stacks(
+    lines: Sequence[LineWithItemGroups], source: str
+) -> dict[int, StatedRelation]:
     """Return the relation to the first items of each stack entry, keyed by the offset at which the entry's
     line starts.
     """
     line_runs = groupby(
         lines,
         lambda grouped_line: (
-            grouped_line.line.depth > 0 and grouped_line.line.block is Block.PARAGRAPH
+            grouped_line.line.depth > 0 and grouped_line.line.block is BlockKind.PARAGRAPH
         ),
     )
     return {
@@ -57,7 +59,7 @@ def find_stack_statements(lines: Sequence[GroupedLine], source: str) -> dict[int
 
 
 def _parse_stack_list(
-    entries: Sequence[GroupedLine], source: str
+    entries: Sequence[LineWithItemGroups], source: str
 ) -> Iterator[tuple[int, StatedRelation]]:
     """Yield the line offset and the relation for each entry of one list, or nothing if the list is not a stack."""
     if len(entries) > MAX_STACK_ENTRIES:
@@ -68,23 +70,27 @@ def _parse_stack_list(
     if len(marked) != 1 or (order := _detect_stack_order(entries, source)) is None:
         return
     oldest_first, sure = order
-    for index in _list_related_entries(entries, marked[0]):
-        if entries[index].has_mention:
-            word = RelationWord(Relation.DEPENDS_ON, inverse=(index > marked[0]) == oldest_first)
+    for index in _list_ancestors_and_descendants_in_stack(entries, marked[0]):
+        if entries[index].has_real_item_mention:
+            word = DirectedRelation(
+                Relation.DEPENDS_ON, inverse=(index > marked[0]) == oldest_first
+            )
             yield (
                 entries[index].line.start,
                 StatedRelation(word, entries[index].groups[0].begin, sure),
             )
 
 
-def _detect_stack_order(entries: Sequence[GroupedLine], source: str) -> tuple[bool, bool] | None:
+def _detect_stack_order(
+    entries: Sequence[LineWithItemGroups], source: str
+) -> tuple[bool, bool] | None:
     """Return whether the entry next to the trunk comes first, and whether that is certain. Return None if the
     list is not a stack.
     """
     first = entries[0].line
     last = entries[-1].line
-    if _is_trunk(first, source) or _is_trunk(last, source):
-        return _is_trunk(first, source), True
+    if _is_trunk_branch_line(first, source) or _is_trunk_branch_line(last, source):
+        return _is_trunk_branch_line(first, source), True
     context = (
         f"{source[max(0, first.start - _CONTEXT_CODE_POINTS) : first.start]}\n"
         f"{source[last.end : last.end + _CONTEXT_CODE_POINTS]}"
@@ -94,7 +100,7 @@ def _detect_stack_order(entries: Sequence[GroupedLine], source: str) -> tuple[bo
     if not _STACK_HINT.search(context):
         return None
     members = (entry.groups[0].members[0] for entry in entries if entry.groups)
-    numbers = [member.mention.number for member in members if isinstance(member, LineMention)]
+    numbers = [member.mention.number for member in members if isinstance(member, MentionInLine)]
     descending = len(numbers) > 1 and numbers == sorted(numbers, reverse=True)
     numbered = _NUMBERED_LIST_MARKER.search(
         source[find_line_bounds(source, first.start)[0] : first.start]
@@ -102,17 +108,28 @@ def _detect_stack_order(entries: Sequence[GroupedLine], source: str) -> tuple[bo
     return not descending, bool(numbered) and not descending
 
 
-def _is_trunk(line: Line, source: str) -> bool:
+def _is_trunk_branch_line(line: VisibleLine, source: str) -> bool:
     return _TRUNK_BRANCH_LINE.fullmatch(source, line.start, line.end) is not None
 
 
-def _list_related_entries(entries: Sequence[GroupedLine], current: int) -> list[int]:
+def _list_ancestors_and_descendants_in_stack(
+    entries: Sequence[LineWithItemGroups], current: int
+) -> list[int]:
     """Return the indexes of the entries that are related to the entry at the index ``current``.
 
     In a flat list these are all other entries. In a tree they are only its ancestors and descendants.
     """
     depths = [entry.line.depth for entry in entries]
-    if len({depth for depth, entry in zip(depths, entries, strict=True) if entry.has_mention}) <= 1:
+    if (
+        len(
+            {
+                depth
+                for depth, entry in zip(depths, entries, strict=True)
+                if entry.has_real_item_mention
+            }
+        )
+        <= 1
+    ):
         return [index for index in range(len(entries)) if index != current]
     related = []
     depth = depths[current]

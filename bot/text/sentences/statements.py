@@ -14,14 +14,14 @@ from bot.text.phrases import (
     MEANS_DEPENDS_ON,
     MEANS_PART_OF,
 )
-from bot.text.relations import Grammar
+from bot.text.relations import GrammarSettings
 from bot.text.roles import MentionRole, classify_mention_role
 from bot.text.sentences.clauses import StatedRelation, find_stated_relations
-from bot.text.sentences.groups import GroupedLine, GroupMember, ItemGroup
-from bot.text.sentences.list_labels import ListLabel
-from bot.text.sentences.lookalikes import Likeness
-from bot.text.sentences.parents import find_marked_parent
-from bot.text.sentences.trailers import Trailer
+from bot.text.sentences.groups import GroupMember, ItemReferenceGroup, LineWithItemGroups
+from bot.text.sentences.list_labels import ListLabelMeaning
+from bot.text.sentences.lookalikes import ReferenceLikeness
+from bot.text.sentences.parents import find_item_marked_as_parent
+from bot.text.sentences.trailers import DependencyTrailer
 from bot.text.sentences.word_lists import ITEM_KINDS, NEGATIONS, NON_DEPENDENCY_WORDS, make_word_set
 from bot.vocabulary import Relation
 
@@ -60,11 +60,11 @@ _NEGATION_BEFORE_ITEM = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class GroupStatement:
+class ItemGroupRelation:
     """What a line states about one group of items."""
 
     stated: StatedRelation | None
-    least: Likeness = Likeness.ITEM
+    least: ReferenceLikeness = ReferenceLikeness.ITEM
     """The lowest likeness at which a lookalike in the group counts."""
     either: int = 0
     """The id of the set of alternatives that the group belongs to, or 0 if it belongs to none."""
@@ -73,7 +73,7 @@ class GroupStatement:
     parent: GroupMember | None = None
     """The member that is marked as the parent: ``#1 (parent), #2``."""
 
-    def get_member_statement(self, member: GroupMember) -> StatedRelation | None:
+    def get_relation_for_member(self, member: GroupMember) -> StatedRelation | None:
         """Return the relation that is stated for one item of the group, or None."""
         cited = self.stated is None or self.stated.word.relation is Relation.RELATES
         return (
@@ -83,25 +83,25 @@ class GroupStatement:
         )
 
     @property
-    def is_sure_closing(self) -> bool:
+    def certainly_closes_items(self) -> bool:
         """Whether the line states for certain that the text's own item closes the items of the group."""
         return self.stated is not None and self.stated.sure and self.stated.word == MEANS_CLOSES
 
 
-def parse_group_statements(
-    named: GroupedLine,
-    trailers: Sequence[Trailer],
-    list_label: ListLabel | None,
+def parse_relation_for_each_item_group(
+    named: LineWithItemGroups,
+    trailers: Sequence[DependencyTrailer],
+    list_label: ListLabelMeaning | None,
     source: str,
-    grammar: Grammar,
-) -> Iterator[GroupStatement]:
+    grammar: GrammarSettings,
+) -> Iterator[ItemGroupRelation]:
     """Yield the statement about each group of items in the line, in order.
 
     ``list_label`` is what a heading or label above the line says about it.
     """
     text = named.line.text
     is_unticked_row = follows_empty_checkbox(named, source)
-    previous: GroupStatement | None = None
+    previous: ItemGroupRelation | None = None
     reached = 0
     trailer_index = 0
     for group, statement in zip(
@@ -116,22 +116,24 @@ def parse_group_statements(
         is_void = (
             is_unticked_row
             and statement is not None
-            and not _counts_after_empty_checkbox(statement)
+            and not _does_relation_count_after_unticked_checkbox(statement)
         )
-        group_statement = GroupStatement(None if is_void else statement)
+        group_statement = ItemGroupRelation(None if is_void else statement)
         if list_label is not None and not reached:
-            group_statement = _apply_list_label(group_statement, named, list_label, grammar)
+            group_statement = _apply_relation_of_list_label(
+                group_statement, named, list_label, grammar
+            )
         if not reached and (list_label is None or list_label.word is not None):
-            group_statement = replace(group_statement, parent=find_marked_parent(named))
+            group_statement = replace(group_statement, parent=find_item_marked_as_parent(named))
         label = trailer if trailer and trailer.begin <= group.begin and not in_brackets else None
         if label is not None and not label.inverse:
-            group_statement = _apply_trailer(group_statement, group, label, text)
+            group_statement = _apply_depends_on_trailer(group_statement, group, label, text)
         elif (
             group.option
             and group_statement.stated is not None
             and group_statement.stated.word == MEANS_DEPENDS_ON
         ):
-            group_statement = GroupStatement(replace(group_statement.stated, sure=False))
+            group_statement = ItemGroupRelation(replace(group_statement.stated, sure=False))
         if (
             group_statement.stated is None
             and previous
@@ -139,22 +141,22 @@ def parse_group_statements(
         ):
             group_statement = replace(previous, either=0)
         if is_unticked_row and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
-            yield GroupStatement(None)
+            yield ItemGroupRelation(None)
         elif (
             label is not None
             and label.inverse
-            and _waits_for_own_item(group_statement, label, list_label)
+            and _are_items_blocked_by_own_item(group_statement, label, list_label)
         ):
             yield replace(group_statement, waiting=True)
         else:
-            yield _apply_weakening_label(group_statement, list_label)
+            yield _weaken_or_drop_relation_under_label(group_statement, list_label)
         if not in_brackets:
             previous = group_statement
             reached = group.end
 
 
-def _waits_for_own_item(
-    statement: GroupStatement, label: Trailer, list_label: ListLabel | None
+def _are_items_blocked_by_own_item(
+    statement: ItemGroupRelation, label: DependencyTrailer, list_label: ListLabelMeaning | None
 ) -> bool:
     """Return whether the items in the value of an inverse label, such as ``Blocks:``, wait for the text's own item.
 
@@ -169,7 +171,7 @@ def _waits_for_own_item(
     )
 
 
-def _counts_after_empty_checkbox(statement: StatedRelation) -> bool:
+def _does_relation_count_after_unticked_checkbox(statement: StatedRelation) -> bool:
     """Return whether ``statement`` counts after an empty checkbox, which may be an unused row of a form or a
     task to do.
     """
@@ -178,21 +180,24 @@ def _counts_after_empty_checkbox(statement: StatedRelation) -> bool:
     )
 
 
-def _apply_weakening_label(
-    statement: GroupStatement, list_label: ListLabel | None
-) -> GroupStatement:
+def _weaken_or_drop_relation_under_label(
+    statement: ItemGroupRelation, list_label: ListLabelMeaning | None
+) -> ItemGroupRelation:
     """Turn ``statement`` into a guess under a label like ``Options:``, and drop it under one like ``Removed:``.
 
     Under any other label, or none, it is returned unchanged.
     """
     if list_label is None or list_label.word is not None or statement.stated is None:
         return statement
-    return GroupStatement(None if list_label.void else replace(statement.stated, sure=False))
+    return ItemGroupRelation(None if list_label.void else replace(statement.stated, sure=False))
 
 
-def _apply_list_label(
-    statement: GroupStatement, named: GroupedLine, list_label: ListLabel, grammar: Grammar
-) -> GroupStatement:
+def _apply_relation_of_list_label(
+    statement: ItemGroupRelation,
+    named: LineWithItemGroups,
+    list_label: ListLabelMeaning,
+    grammar: GrammarSettings,
+) -> ItemGroupRelation:
     """Return the statement about a line's first items that the label above makes, unless the line's own words
     say something else.
     """
@@ -209,7 +214,7 @@ def _apply_list_label(
     if list_label.word == MEANS_DEPENDS_ON and _OPTIONAL_REMARK.match(
         named.line.text, named.groups[0].end
     ):
-        return GroupStatement(None)
+        return ItemGroupRelation(None)
     sure = (
         True
         if own_statement is not None
@@ -217,14 +222,16 @@ def _apply_list_label(
     )
     if sure is None:
         return statement
-    least = _choose_min_likeness(vague=list_label.vague or not named.starts_with_item)
-    return GroupStatement(
+    least = _choose_min_likeness_for_lookalikes(
+        vague=list_label.vague or not named.starts_with_item
+    )
+    return ItemGroupRelation(
         StatedRelation(list_label.word, 0, sure and list_label.sure), least, list_label.either
     )
 
 
 def _is_entry_about_first_items(
-    named: GroupedLine, list_label: ListLabel, grammar: Grammar
+    named: LineWithItemGroups, list_label: ListLabelMeaning, grammar: GrammarSettings
 ) -> bool | None:
     """Return whether a list entry is about its first items, as in ``#3 …``, ``A1 (#3) …`` or ``Load tests (#3)``.
 
@@ -244,7 +251,7 @@ def _is_entry_about_first_items(
     if (
         list_label.vague
         and list_label.word == MEANS_DEPENDS_ON
-        and (before[0] in _CHANGELOG_WORDS or _starts_with_unknown_label(before))
+        and (before[0] in _CHANGELOG_WORDS or _starts_with_unknown_relation_label(before))
     ):
         return False
     role = classify_mention_role(line.text, group.begin, group.end, grammar)
@@ -259,14 +266,14 @@ def _is_entry_about_first_items(
     return is_set_apart and line.depth > 0 and len(before) <= _MAX_WORDS_BEFORE_ITEM
 
 
-def _starts_with_unknown_label(before: Sequence[str]) -> bool:
+def _starts_with_unknown_relation_label(before: Sequence[str]) -> bool:
     """Return whether an entry begins with the label of a relation that ecos does not know, such as ``Consumed by:``."""
     return len(before) == 3 and before[1] in _LABEL_PREPOSITIONS and before[2] == ":"
 
 
-def _apply_trailer(
-    statement: GroupStatement, group: ItemGroup, trailer: Trailer, text: str
-) -> GroupStatement:
+def _apply_depends_on_trailer(
+    statement: ItemGroupRelation, group: ItemReferenceGroup, trailer: DependencyTrailer, text: str
+) -> ItemGroupRelation:
     """Return the statement about a group in the value of a label such as ``Depends on:``.
 
     Every item in such a value is a dependency, unless its own words say something else.
@@ -281,22 +288,23 @@ def _apply_trailer(
     if means_none or _NEGATION_BEFORE_ITEM.search(
         text, max(trailer.begin, group.begin - 20), group.begin
     ):
-        return GroupStatement(None)
+        return ItemGroupRelation(None)
     if trailer.vague and group.begin > trailer.begin:
         return statement
-    return GroupStatement(
-        StatedRelation(MEANS_DEPENDS_ON, trailer.label), _choose_min_likeness(vague=trailer.vague)
+    return ItemGroupRelation(
+        StatedRelation(MEANS_DEPENDS_ON, trailer.label),
+        _choose_min_likeness_for_lookalikes(vague=trailer.vague),
     )
 
 
-def _choose_min_likeness(*, vague: bool) -> Likeness:
+def _choose_min_likeness_for_lookalikes(*, vague: bool) -> ReferenceLikeness:
     """Return the lowest likeness at which a lookalike counts under a label. Under a vague label, an arbitrary
     URL does not count.
     """
-    return Likeness.BRANCH if vague else Likeness.ADDRESS
+    return ReferenceLikeness.BRANCH if vague else ReferenceLikeness.ADDRESS
 
 
-def follows_empty_checkbox(named: GroupedLine, source: str) -> bool:
+def follows_empty_checkbox(named: LineWithItemGroups, source: str) -> bool:
     """Return whether the line's text follows an empty checkbox."""
     start, _ = find_line_bounds(source, named.line.start)
     return source[start : named.line.start].rstrip().endswith("[ ]")

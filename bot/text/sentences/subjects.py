@@ -22,7 +22,7 @@ _OBJECT_MARKERS = PREPOSITIONS | {"than", "to", "que"}
 _RELATIVE_PRONOUNS = frozenset(("which", "who", "qui"))
 
 
-class Subject(Enum):
+class OwnItemSubjectCertainty(Enum):
     """How certain it is that the subject of a clause is the text's own item."""
 
     NAMED = "named"
@@ -48,27 +48,29 @@ def extract_last_clause(words: Sequence[str], ends: frozenset[str] = CLAUSE_ENDS
     return words[begin:]
 
 
-def classify_subject(preceding: Sequence[str], *, has_subject: bool = False) -> Subject:
+def rate_whether_subject_is_own_item(
+    preceding: Sequence[str], *, has_subject: bool = False
+) -> OwnItemSubjectCertainty:
     """Return how certain it is that the text's own item is the subject of a sentence.
 
     ``preceding`` is the sentence up to its verb. ``has_subject`` says that the sentence has already stated a
     relation of this item.
     """
     if not preceding:
-        return Subject.NAMED
+        return OwnItemSubjectCertainty.NAMED
     clause = extract_last_clause(preceding)
     earlier = preceding[: len(preceding) - len(clause)]
     if not has_own_item_as_subject(clause) or (
         clause and earlier and _has_quoted_subject(earlier, clause)
     ):
-        return Subject.UNCLEAR
+        return OwnItemSubjectCertainty.UNCLEAR
     words = _strip_filler_words(clause)
     is_implied = not words or words in (["it"], ["il"], ["elle"])
     if not words and not _RELATIVE_PRONOUNS.isdisjoint(clause):
-        return Subject.LIKELY
+        return OwnItemSubjectCertainty.LIKELY
     if not is_implied or (has_subject and ITEM in earlier) or _is_about_own_item(earlier):
-        return Subject.NAMED
-    return Subject.LIKELY
+        return OwnItemSubjectCertainty.NAMED
+    return OwnItemSubjectCertainty.LIKELY
 
 
 def has_own_item_as_subject(clause: Sequence[str]) -> bool:

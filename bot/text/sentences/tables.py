@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from bot.text.bot_address import find_line_bounds
-from bot.text.markdown.document import Line
+from bot.text.markdown.document import VisibleLine
 from bot.text.phrases import MEANS_CONTAINS
-from bot.text.relations import Grammar, RelationWord
-from bot.text.sentences.labels import parse_label, refers_to_own_item
+from bot.text.relations import DirectedRelation, GrammarSettings
+from bot.text.sentences.labels import parse_relation_from_label_tokens, refers_to_own_item
 from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token
 from bot.text.sentences.word_lists import DEMONSTRATIVES, make_word_set
 
@@ -19,14 +19,14 @@ _STATUS_HEADER_WORDS = make_word_set("status state result statut etat resultat")
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class TokenizedCell:
     """A table cell that is not empty, with its tokens."""
 
-    line: Line
+    line: VisibleLine
     words: Sequence[Token]
 
     @property
-    def has_item(self) -> bool:
+    def has_item_reference(self) -> bool:
         """Whether the cell has a mention or a lookalike. A URL that looks like no item does not count."""
         return any(
             word.word == ITEM and word.naming is not ReferenceStyle.ADDRESS for word in self.words
@@ -34,11 +34,11 @@ class Cell:
 
 
 @dataclass(frozen=True, slots=True)
-class CellStatement:
+class CellRelation:
     """What a table states about the items in one cell."""
 
-    cell: Cell
-    word: RelationWord | None = None
+    cell: TokenizedCell
+    word: DirectedRelation | None = None
     """The relation that the table states for the items of ``cell``, if any."""
     others: bool = False
     """Whether the cell's row is about other items than the text's own."""
@@ -46,9 +46,12 @@ class CellStatement:
     """Whether the cell's row is about something that may not be the text's own item."""
 
 
-def parse_table_statements(
-    cells: Sequence[Cell], source: str, grammar: Grammar, above: RelationWord | None
-) -> Iterator[CellStatement]:
+def parse_relations_of_table_cells(
+    cells: Sequence[TokenizedCell],
+    source: str,
+    grammar: GrammarSettings,
+    above: DirectedRelation | None,
+) -> Iterator[CellRelation]:
     """Yield a statement for each of ``cells`` that names items, according to the table that the cell belongs to.
 
     ``above`` is the relation that the line or heading above the tables states for the first item of each row.
@@ -57,7 +60,9 @@ def parse_table_statements(
     for lines in group_cells_into_tables([cell.line for cell in cells], source):
         table = [[cell_by_start[line.start] for line in row] for row in lines]
         header = {
-            find_column_index(cell.line, source): parse_label(cell.words, grammar)
+            find_column_index(cell.line, source): parse_relation_from_label_tokens(
+                cell.words, grammar
+            )
             for cell in table[0]
         }
         columns = list(header.values())
@@ -68,11 +73,13 @@ def parse_table_statements(
         has_status_column = any(token.word in _STATUS_HEADER_WORDS for token in table[0][-1].words)
         for row in table:
             row_header = {} if row is table[0] else header
-            statements = _parse_row(
+            statements = _parse_relations_in_row(
                 row, row_header, source, grammar, only_relation_columns=only_relation_columns
             )
             first = (
-                next((cell for cell in row if cell.has_item), None) if above is not None else None
+                next((cell for cell in row if cell.has_item_reference), None)
+                if above is not None
+                else None
             )
             if (
                 first is not None
@@ -81,7 +88,7 @@ def parse_table_statements(
                 first = None
             for statement in statements:
                 if statement.cell is first:
-                    yield CellStatement(statement.cell, above)
+                    yield CellRelation(statement.cell, above)
                 elif (
                     has_status_column and statement.word is None and not _row_mentions_own_item(row)
                 ):
@@ -90,54 +97,62 @@ def parse_table_statements(
                     yield statement
 
 
-def _row_mentions_own_item(row: Sequence[Cell]) -> bool:
+def _row_mentions_own_item(row: Sequence[TokenizedCell]) -> bool:
     return any(token.word in DEMONSTRATIVES for cell in row for token in cell.words)
 
 
-def _parse_row(
-    row: Sequence[Cell],
-    header: dict[int, RelationWord | None],
+def _parse_relations_in_row(
+    row: Sequence[TokenizedCell],
+    header: dict[int, DirectedRelation | None],
     source: str,
-    grammar: Grammar,
+    grammar: GrammarSettings,
     *,
     only_relation_columns: bool,
-) -> Iterator[CellStatement]:
+) -> Iterator[CellRelation]:
     """Yield a statement for each cell of ``row`` that names items.
 
     ``only_relation_columns`` says that every column is a relation, so that all rows are about the text's own
     item.
     """
     first = row[0]
-    item_cells = [cell for cell in row if cell.has_item]
-    row_relation = _parse_two_cell_row(row, grammar)
+    item_cells = [cell for cell in row if cell.has_item_reference]
+    row_relation = _parse_relation_of_two_cell_row(row, grammar)
     is_about_own_item = only_relation_columns or any(refers_to_own_item(cell.words) for cell in row)
     denied = any([word.word for word in cell.words] in (["no"], ["non"]) for cell in row)
     for cell in item_cells:
         word = header.get(find_column_index(cell.line, source))
         if is_about_own_item:
-            yield CellStatement(cell, word)
+            yield CellRelation(cell, word)
         elif row_relation is not None:
-            yield CellStatement(
+            yield CellRelation(
                 cell, row_relation
             )  # "| Blocked by | #3 |", "| #3 | blocks this issue |"
         elif cell is first and word is not None and word.inverse:
-            yield CellStatement(cell, word)  # a column of sub-issues, with more about each
+            yield CellRelation(cell, word)  # a column of sub-issues, with more about each
         else:
-            yield CellStatement(cell, others=denied or len(item_cells) > 1, unclear=len(row) > 2)
+            yield CellRelation(cell, others=denied or len(item_cells) > 1, unclear=len(row) > 2)
 
 
-def _parse_two_cell_row(row: Sequence[Cell], grammar: Grammar) -> RelationWord | None:
+def _parse_relation_of_two_cell_row(
+    row: Sequence[TokenizedCell], grammar: GrammarSettings
+) -> DirectedRelation | None:
     """Return the relation that one cell of a row with two cells states for the items in the other cell, or None."""
-    if len(row) != 2 or row[0].has_item == row[1].has_item:
+    if len(row) != 2 or row[0].has_item_reference == row[1].has_item_reference:
         return None
-    cell = row[1] if row[0].has_item else row[0]
+    cell = row[1] if row[0].has_item_reference else row[0]
     mentions_own_item = any(word.word in DEMONSTRATIVES for word in cell.words)
-    return parse_label(cell.words, grammar) if cell is row[0] or mentions_own_item else None
+    return (
+        parse_relation_from_label_tokens(cell.words, grammar)
+        if cell is row[0] or mentions_own_item
+        else None
+    )
 
 
-def group_cells_into_tables(cells: Sequence[Line], source: str) -> Iterator[list[list[Line]]]:
+def group_cells_into_tables(
+    cells: Sequence[VisibleLine], source: str
+) -> Iterator[list[list[VisibleLine]]]:
     """Yield the tables that ``cells`` belong to, each as a list of rows of cells."""
-    rows: dict[int, list[Line]] = {}
+    rows: dict[int, list[VisibleLine]] = {}
     for cell in cells:
         rows.setdefault(find_line_bounds(source, cell.start)[0], []).append(cell)
     starts = list(rows)
@@ -150,7 +165,7 @@ def group_cells_into_tables(cells: Sequence[Line], source: str) -> Iterator[list
     yield table
 
 
-def find_column_index(cell: Line, source: str) -> int:
+def find_column_index(cell: VisibleLine, source: str) -> int:
     """Return the index of the column of ``cell``.
 
     It is counted by the bars before the cell, since empty cells are left out of the parsed text.

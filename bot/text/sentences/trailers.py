@@ -10,7 +10,7 @@ from itertools import zip_longest
 
 from bot.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
-from bot.text.markdown.document import Block, Line
+from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.phrases import (
     MEANS_BLOCKS,
     MEANS_DEPENDS_ON,
@@ -18,8 +18,8 @@ from bot.text.phrases import (
     RELATION_PHRASES,
     VAGUE_LABELS,
 )
-from bot.text.relations import Grammar, RelationWord, normalize_words
-from bot.text.sentences.groups import GroupedLine, ItemGroup
+from bot.text.relations import DirectedRelation, GrammarSettings, normalize_words
+from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.misspelled import match_misspelled_phrase
 
 _LABEL_WORDS = r"(?P<label>[^\W\d_][\w '’\u00a0\u202f\u2010-\u2015-]{2,47}(?:\(e?s\))?) ?"
@@ -56,7 +56,7 @@ _NONE_VALUE = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Trailer:
+class DependencyTrailer:
     """A label with its value, such as ``Depends on: #3``. The value is ``text[begin:end]`` in the text of its line."""
 
     label: int
@@ -75,8 +75,8 @@ class Trailer:
 
 
 def find_line_trailers(
-    line: Line, groups: Sequence[ItemGroup], source: str, grammar: Grammar
-) -> list[Trailer]:
+    line: VisibleLine, groups: Sequence[ItemReferenceGroup], source: str, grammar: GrammarSettings
+) -> list[DependencyTrailer]:
     """Return the trailers of one line.
 
     A label must begin its sentence, so ``Removed: Depends on: #3`` has no trailer.
@@ -86,7 +86,7 @@ def find_line_trailers(
     labels = [
         (match, name, word == MEANS_BLOCKS)
         for match in _LABEL.finditer(line.text)
-        if (word := _look_up_label(name := _normalize_label(match["label"]), grammar))
+        if (word := _look_up_relation_of_label(name := _normalize_label(match["label"]), grammar))
         in (MEANS_DEPENDS_ON, MEANS_BLOCKS)
     ]
     if not labels:
@@ -109,16 +109,20 @@ def find_line_trailers(
     )
 
 
-def find_row_trailers(
-    label: Line, value: Line, groups: Sequence[ItemGroup], grammar: Grammar
-) -> Iterator[Trailer]:
+def find_trailers_in_label_and_value_cells(
+    label: VisibleLine,
+    value: VisibleLine,
+    groups: Sequence[ItemReferenceGroup],
+    grammar: GrammarSettings,
+) -> Iterator[DependencyTrailer]:
     """Yield the trailer that is written as two cells of a table, as in ``| Blocked by | #3 |``, if the cells
     form one.
     """
     match = _LABEL_CELL.fullmatch(label.text)
     if (
         match
-        and _look_up_label(wording := _normalize_label(match["label"]), grammar) == MEANS_DEPENDS_ON
+        and _look_up_relation_of_label(wording := _normalize_label(match["label"]), grammar)
+        == MEANS_DEPENDS_ON
     ):
         trailer = _build_trailer(
             _mask_references(value.text, groups), 0, 0, len(value.text), wording
@@ -126,11 +130,11 @@ def find_row_trailers(
         yield replace(trailer, vague=trailer.vague or value.folded)
 
 
-def find_entry_trailers(
-    lines: Sequence[GroupedLine], source: str, grammar: Grammar
-) -> Iterator[tuple[int, Trailer]]:
+def find_trailers_with_value_below_label(
+    lines: Sequence[LineWithItemGroups], source: str, grammar: GrammarSettings
+) -> Iterator[tuple[int, DependencyTrailer]]:
     """Yield the trailers whose value is an entry without an item below a label, each with the offset of its line."""
-    label: Line | None = None
+    label: VisibleLine | None = None
     for grouped_line, following in zip_longest(lines, lines[1:]):
         line = grouped_line.line
         is_leaf = following is None or following.line.depth <= line.depth
@@ -140,26 +144,31 @@ def find_entry_trailers(
             and not grouped_line.groups
             and _is_value_of_label(line, label, source)
         ):
-            values = find_row_trailers(label, line, (), grammar)
+            values = find_trailers_in_label_and_value_cells(label, line, (), grammar)
             yield from ((line.start, value) for value in values if not value.vague)
         if label is None or line.depth <= label.depth:
-            may_be_label = line.block is Block.HEADING or line.text.rstrip().endswith(":")
+            may_be_label = line.block is BlockKind.HEADING or line.text.rstrip().endswith(":")
             label = (
-                line if may_be_label and any(find_row_trailers(line, line, (), grammar)) else None
+                line
+                if may_be_label
+                and any(find_trailers_in_label_and_value_cells(line, line, (), grammar))
+                else None
             )
 
 
-def _is_value_of_label(line: Line, label: Line, source: str) -> bool:
+def _is_value_of_label(line: VisibleLine, label: VisibleLine, source: str) -> bool:
     """Return whether ``line`` is an entry of the list below ``label``, or is words on the very next line."""
     if line.depth == label.depth + 1:
         return bool(
             _LIST_MARKER.fullmatch(source, find_line_bounds(source, line.start)[0], line.start)
         )
-    below = label.block is Block.PARAGRAPH and _LINE_BREAK.fullmatch(source, label.end, line.start)
+    below = label.block is BlockKind.PARAGRAPH and _LINE_BREAK.fullmatch(
+        source, label.end, line.start
+    )
     return bool(below) and ":" not in line.text
 
 
-def is_none_in_inline_code(written: str) -> bool:
+def is_inline_code_saying_no_dependency(written: str) -> bool:
     """Return whether ``written`` is a value in inline code that says that there is nothing to wait for."""
     return written.startswith("`") and bool(_NONE_VALUE.match(written))
 
@@ -169,7 +178,7 @@ def _normalize_label(label: str) -> str:
     return _LABEL_FILLER.sub("", normalize_words(label.replace("'", " ").replace("’", " "))).strip()
 
 
-def _look_up_label(label: str, grammar: Grammar) -> RelationWord | None:
+def _look_up_relation_of_label(label: str, grammar: GrammarSettings) -> DirectedRelation | None:
     """Return the relation that a normalized label means, even if it has a typo, or None."""
     if label.startswith(("blocked pr", "blocked issue")):
         return None  # Such a label lists the items that wait, not the blockers.
@@ -183,7 +192,7 @@ def _look_up_label(label: str, grammar: Grammar) -> RelationWord | None:
     )
 
 
-def _mask_references(text: str, groups: Sequence[ItemGroup]) -> str:
+def _mask_references(text: str, groups: Sequence[ItemReferenceGroup]) -> str:
     """Return ``text`` with letters in place of its references, so that their punctuation does not end a value."""
     letters = list(text)
     for group in groups:
@@ -192,7 +201,9 @@ def _mask_references(text: str, groups: Sequence[ItemGroup]) -> str:
     return "".join(letters)
 
 
-def _build_trailer(text: str, label: int, begin: int, limit: int, wording: str) -> Trailer:
+def _build_trailer(
+    text: str, label: int, begin: int, limit: int, wording: str
+) -> DependencyTrailer:
     """Build the trailer whose value starts at ``begin`` and ends with its sentence, at ``limit`` at the latest."""
     blank = _BLANK.match(text, begin, max(begin, limit))
     begin = blank.end() if blank else begin
@@ -204,4 +215,4 @@ def _build_trailer(text: str, label: int, begin: int, limit: int, wording: str) 
             break
     value = text[begin:limit].rstrip(" \x00\x02")
     means_none = not value.startswith("?") and bool(_NONE_VALUE.match(value.replace("\x01", "x")))
-    return Trailer(label, begin, begin + len(value), means_none, wording in VAGUE_LABELS)
+    return DependencyTrailer(label, begin, begin + len(value), means_none, wording in VAGUE_LABELS)

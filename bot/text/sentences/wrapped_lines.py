@@ -11,12 +11,12 @@ from itertools import pairwise
 
 from bot.frozen import replace
 from bot.text.bot_address import is_addressed_to_bot
-from bot.text.markdown.document import Block, Line, LineLink, LinePiece
+from bot.text.markdown.document import BlockKind, HyperlinkInLine, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineKind
 from bot.text.phrases import AMBIGUOUS_PHRASES, MEANS_DEPENDS_ON, RELATION_PHRASES
-from bot.text.relations import Grammar, normalize_words
-from bot.text.sentences.groups import GroupedLine, group_line_items
-from bot.text.sentences.labels import parse_label
+from bot.text.relations import GrammarSettings, normalize_words
+from bot.text.sentences.groups import LineWithItemGroups, tokenize_line_and_group_items
+from bot.text.sentences.labels import parse_relation_from_label_tokens
 from bot.text.sentences.list_labels import MAX_LIST_LABEL_CHARS
 from bot.text.sentences.relation_phrases import find_phrase_before_items
 from bot.text.sentences.tokens import ITEM, tokenize
@@ -48,15 +48,15 @@ _DOUBT_WORDS = CONDITIONS | DENIAL_WORDS | NEGATIONS | PAST_TENSE_WORDS | HYPOTH
 
 
 def join_wrapped_lines(
-    lines: Sequence[GroupedLine], source: str, grammar: Grammar
-) -> list[GroupedLine]:
+    lines: Sequence[LineWithItemGroups], source: str, grammar: GrammarSettings
+) -> list[LineWithItemGroups]:
     """Return ``lines`` with one joined line in place of the lines that a dependency is wrapped across."""
-    line_runs: list[list[GroupedLine]] = []
+    line_runs: list[list[LineWithItemGroups]] = []
     for index, grouped_line in enumerate(lines):
         if (
             index
             and grouped_line.groups
-            and _is_wrapped_dependency(
+            and _is_dependency_wrapped_across_lines(
                 lines[max(0, index - _MAX_LINES_ABOVE) : index], grouped_line, source, grammar
             )
         ):
@@ -66,15 +66,18 @@ def join_wrapped_lines(
     return [
         run[0]
         if len(run) == 1
-        else group_line_items(
+        else tokenize_line_and_group_items(
             _join_lines([grouped_line.line for grouped_line in run]), source, grammar
         )
         for run in line_runs
     ]
 
 
-def _is_wrapped_dependency(
-    above: Sequence[GroupedLine], below: GroupedLine, source: str, grammar: Grammar
+def _is_dependency_wrapped_across_lines(
+    above: Sequence[LineWithItemGroups],
+    below: LineWithItemGroups,
+    source: str,
+    grammar: GrammarSettings,
 ) -> bool:
     """Return whether a dependency phrase that begins in the last line of ``above`` has the first items of
     ``below`` as its object.
@@ -97,7 +100,7 @@ def _is_wrapped_dependency(
         item_index and _CAPITALIZED_WORD.match(below.line.text)
     ):
         return False
-    if phrase.end == len(last_words) and _may_be_complete_line(
+    if phrase.end == len(last_words) and _may_line_stand_alone(
         above[-1], last_words[phrase.begin :], words[item_index:], grammar
     ):
         return False
@@ -106,11 +109,13 @@ def _is_wrapped_dependency(
     ):
         return False
     return not is_addressed_to_bot(line.text, grammar.slug) and (
-        has_sentence_end or _has_plain_sentence_start(above, source)
+        has_sentence_end or _is_sentence_start_free_of_doubt_and_items(above, source)
     )
 
 
-def _has_plain_sentence_start(above: Sequence[GroupedLine], source: str) -> bool:
+def _is_sentence_start_free_of_doubt_and_items(
+    above: Sequence[LineWithItemGroups], source: str
+) -> bool:
     """Return whether the part of the sentence before the last line of ``above`` has no word of doubt and no
     other item.
     """
@@ -125,8 +130,8 @@ def _has_plain_sentence_start(above: Sequence[GroupedLine], source: str) -> bool
     return True
 
 
-def _may_be_complete_line(
-    above: GroupedLine, phrase: Sequence[str], below: Sequence[str], grammar: Grammar
+def _may_line_stand_alone(
+    above: LineWithItemGroups, phrase: Sequence[str], below: Sequence[str], grammar: GrammarSettings
 ) -> bool:
     """Return whether a line that ends in a whole ``phrase`` is complete by itself: a label, or a sentence
     before another one.
@@ -137,31 +142,31 @@ def _may_be_complete_line(
     return (
         not above.groups
         and len(text) <= MAX_LIST_LABEL_CHARS
-        and parse_label(tokenize(text), grammar) == MEANS_DEPENDS_ON
+        and parse_relation_from_label_tokens(tokenize(text), grammar) == MEANS_DEPENDS_ON
     )
 
 
-def _are_consecutive_lines(line: Line, following: Line, source: str) -> bool:
+def _are_consecutive_lines(line: VisibleLine, following: VisibleLine, source: str) -> bool:
     """Return whether both lines are in one paragraph, with only a plain line break between them."""
     return (
-        line.block is following.block is Block.PARAGRAPH
+        line.block is following.block is BlockKind.PARAGRAPH
         and line.depth == following.depth
         and not following.inside_link
         and _LINE_BREAK.fullmatch(source, line.end, following.start) is not None
     )
 
 
-def _extract_last_sentence(line: Line) -> tuple[list[str], bool]:
+def _extract_last_sentence(line: VisibleLine) -> tuple[list[str], bool]:
     """Return the words of ``line`` after the last end of a sentence, and whether the line has such an end."""
     words = [token.word for token in tokenize(line.text[-_LINE_TAIL_CODE_POINTS:])]
     begin = max((index + 1 for index, word in enumerate(words) if word in SENTENCE_ENDS), default=0)
     return words[begin:], begin > 0
 
 
-def _join_lines(lines: Sequence[Line]) -> Line:
+def _join_lines(lines: Sequence[VisibleLine]) -> VisibleLine:
     """Combine ``lines`` into one line, with a blank in place of each line break."""
     pieces: list[LinePiece] = []
-    anchors: list[LineLink] = []
+    anchors: list[HyperlinkInLine] = []
     begins: list[int] = []
     offset = 0
     for line in lines:

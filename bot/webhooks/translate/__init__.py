@@ -13,11 +13,11 @@ from bot.webhooks.translate.shapes import Malformed, RepositoryEnvelope
 from bot.webhooks.translate.table import EVENTS, find_translator
 from bot.webhooks.translate.text_collector import TextCollector, Texts
 
-__all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
+__all__ = ["EVENTS", "IgnoredDelivery", "Malformed", "Texts", "TranslatedDelivery", "translate"]
 
 
 @dataclass(frozen=True, slots=True)
-class Translated:
+class TranslatedDelivery:
     """A webhook delivery after its translation into ecos's own types."""
 
     inbound: Inbound
@@ -28,17 +28,19 @@ class Translated:
 
 
 @dataclass(frozen=True, slots=True)
-class Ignored:
+class IgnoredDelivery:
     """A valid delivery that ecos does not handle."""
 
     reason: str
 
 
-_NOT_HANDLED = Ignored("this event and action is not handled")
-_NO_CONTENT = Ignored("what it is about is left out")
+_NOT_HANDLED = IgnoredDelivery("this event and action is not handled")
+_NO_CONTENT = IgnoredDelivery("what it is about is left out")
 
 
-def translate(event: str, delivery: DeliveryId, body: bytes, ids: Texts) -> Translated | Ignored:
+def translate(
+    event: str, delivery: DeliveryId, body: bytes, ids: Texts
+) -> TranslatedDelivery | IgnoredDelivery:
     """Translate the JSON ``body`` of a webhook into an inbound, or say why it is ignored. Raises Malformed."""
     if event not in EVENTS:
         decode_action(body)
@@ -59,4 +61,4 @@ def translate(event: str, delivery: DeliveryId, body: bytes, ids: Texts) -> Tran
     repository = (
         payload.repository.to_candidate() if isinstance(payload, RepositoryEnvelope) else None
     )
-    return Translated(inbound, tuple(collector.texts), repository)
+    return TranslatedDelivery(inbound, tuple(collector.texts), repository)

@@ -7,14 +7,14 @@ from typing import Any
 
 from bot.frozen import replace
 from bot.github.ci import CANCELLED, IS_FAILURE_BY_CONCLUSION, CiApp, hash_name, is_own_check
-from bot.github.objects import Commit, Id, Sha, Shape, to_instant
+from bot.github.objects import GitHubCommit, GitHubShape, Id, Sha, to_instant
 from bot.record.inbound import (
-    CheckAsked,
+    CheckRerunOrActionRequested,
+    CiRunEnded,
+    CommitsPushed,
     Inbound,
     MergeGroupChanged,
-    Pushed,
     RunSnapshot,
-    WorkflowRan,
 )
 from bot.record.policy import CONFIG_FILE_PATHS
 from bot.record.snapshots import RunKind
@@ -32,7 +32,7 @@ DYNAMIC_EVENT = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
 
 
-class Run(Shape):
+class Run(GitHubShape):
     """A workflow run, as a webhook describes it."""
 
     id: Id
@@ -70,7 +70,7 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
     if failed is None or run.event == DYNAMIC_EVENT:
         return None
     of_pull = run.event.startswith("pull_request")
-    return WorkflowRan(
+    return CiRunEnded(
         collector.build_source(event),
         RunSnapshot(
             id=run.id,
@@ -89,7 +89,9 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
         tuple(
             pull.number
             for pull in run.pull_requests
-            if pull and pull.targets_repository(repository) and pull.head == Commit(run.head_sha)
+            if pull
+            and pull.targets_repository(repository)
+            and pull.head == GitHubCommit(run.head_sha)
         ),
         cancelled,
     )
@@ -102,18 +104,18 @@ _ISSUE_NUMBER_PATTERN = re.compile(r"(?<![0-9.])[1-9][0-9]{0,8}(?![0-9a-z.])")
 _MERGE_QUEUE_BRANCH_PATTERN = re.compile(r"/pr-([1-9][0-9]{0,15})-[0-9a-f]+$", re.ASCII)
 
 
-class CheckRunOrSuite(Shape):
+class CheckRunOrSuite(GitHubShape):
     """The fields that a check run and a check suite have in common. GitHub does not list pull requests from forks."""
 
     head_sha: Sha
     pull_requests: tuple[PullOfCommit, ...] = ()
 
 
-class CheckRunButton(Shape):
+class CheckRunButton(GitHubShape):
     identifier: str
 
 
-class CheckSuiteBranch(Shape):
+class CheckSuiteBranch(GitHubShape):
     head_branch: str | None = None
 
 
@@ -137,11 +139,11 @@ class CheckSuiteEvent(RepositoryEnvelope, kw_only=True):
     check_suite: CheckRunOrSuite
 
 
-class BranchTip(Shape):
+class BranchTip(GitHubShape):
     """A branch with its newest commit."""
 
     name: str
-    commit: Commit
+    commit: GitHubCommit
 
 
 class StatusEvent(RepositoryEnvelope, kw_only=True):
@@ -157,7 +159,7 @@ class StatusEvent(RepositoryEnvelope, kw_only=True):
     """Some of the branches that contain the commit, each with its newest commit."""
 
 
-class MergeGroup(Shape):
+class MergeGroup(GitHubShape):
     head_sha: Sha
     head_ref: str
     base_sha: Sha
@@ -167,7 +169,7 @@ class MergeGroupEvent(RepositoryEnvelope, kw_only=True):
     merge_group: MergeGroup
 
 
-class PushedCommit(Shape):
+class PushedCommit(GitHubShape):
     added: tuple[str, ...] = ()
     removed: tuple[str, ...] = ()
     modified: tuple[str, ...] = ()
@@ -223,7 +225,9 @@ def _translate_commit_status(collector: TextCollector, event: StatusEvent) -> In
     """Translate the webhook of a commit status. Return ``None`` if it neither passed nor failed."""
     if (failed := IS_FAILURE_BY_CONCLUSION.get(event.state)) is None:
         return None
-    on_default = BranchTip(event.repository.default_branch, Commit(event.sha)) in event.branches
+    on_default = (
+        BranchTip(event.repository.default_branch, GitHubCommit(event.sha)) in event.branches
+    )
     updated_at = to_instant(event.updated_at)
     run = RunSnapshot(
         id=event.id,
@@ -251,7 +255,7 @@ def _build_ci_result(
         collector.store_text(name, Place(event.repository.id)) if run.failed and name else None
     )
     run = replace(run, workflow=hash_name(run.kind, name), name=name_id)
-    return WorkflowRan(collector.build_source(event), run)
+    return CiRunEnded(collector.build_source(event), run)
 
 
 def _translate_check_run_request(collector: TextCollector, event: CheckRunEvent) -> Inbound:
@@ -271,7 +275,7 @@ def _build_check_request(
     pulls = tuple(
         pull.number for pull in check.pull_requests if pull.targets_repository(event.repository)
     )
-    return CheckAsked(collector.build_source(event), check.head_sha, pulls, button)
+    return CheckRerunOrActionRequested(collector.build_source(event), check.head_sha, pulls, button)
 
 
 def _translate_merge_group(
@@ -296,7 +300,7 @@ def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | Non
     if event.ref != f"refs/heads/{event.repository.default_branch}":
         branch = event.ref if event.ref.startswith("refs/heads/") and not event.deleted else ""
         numbers = tuple(map(int, _ISSUE_NUMBER_PATTERN.findall(branch)[:3]))
-        return Pushed(collector.build_source(event), (), numbers) if numbers else None
+        return CommitsPushed(collector.build_source(event), (), numbers) if numbers else None
     changed_files = {
         file
         for commit in event.commits
@@ -307,7 +311,7 @@ def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | Non
         file for file in CONFIG_FILE_PATHS.values() if may_be_incomplete or file in changed_files
     )
     is_relevant = bool(files) or any(map(is_plan_path, changed_files))
-    return Pushed(collector.build_source(event), files) if is_relevant else None
+    return CommitsPushed(collector.build_source(event), files) if is_relevant else None
 
 
 CODE_EVENT_TRANSLATORS: dict[tuple[str, str], Any] = {

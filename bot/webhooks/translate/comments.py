@@ -1,7 +1,7 @@
 """Translates what people write below an item: comments of its thread, reviews, and comments on lines of a diff."""
 
 from bot.frozen import dataclass, replace
-from bot.github.objects import Comment, Item, parse_review_verdict, to_actor, to_instant
+from bot.github.objects import Comment, GitHubItem, parse_review_verdict, to_actor, to_instant
 from bot.github.own.question_comment import is_question_or_answer
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import (
@@ -22,7 +22,7 @@ from bot.webhooks.translate.text_collector import TextCollector
 class _CommentParts:
     """A ``comment`` of any kind, with the ``item`` that it is on and ecos's id for it."""
 
-    item: Item
+    item: GitHubItem
     comment: Comment
     id: CommentId
     kind: ItemKind | None = None

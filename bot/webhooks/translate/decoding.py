@@ -5,7 +5,7 @@ from typing import Any
 
 import msgspec
 
-from bot.github.objects import Shape
+from bot.github.objects import GitHubShape
 from bot.webhooks.translate.code_events import (
     CheckRunEvent,
     CheckSuiteEvent,
@@ -29,7 +29,7 @@ from bot.webhooks.translate.shapes import (
 )
 
 
-class ActionOnly(Shape):
+class ActionOnly(GitHubShape):
     """Any webhook payload, of which only the ``action`` is read."""
 
     action: str | None = None

@@ -1,6 +1,12 @@
 """Translates the webhooks about issues and pull requests themselves."""
 
-from bot.github.objects import BranchRepository, IssueWithLabels, Item, Repository, to_actor
+from bot.github.objects import (
+    BranchRepository,
+    GitHubItem,
+    GitHubRepository,
+    IssueWithLabels,
+    to_actor,
+)
 from bot.record.inbound import (
     Inbound,
     ItemChange,
@@ -66,7 +72,9 @@ def translate_issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbo
 def translate_issue_transferred(collector: TextCollector, event: IssueEvent) -> Inbound:
     old_item = IssueId(event.repository.id, event.issue.number)
     match event.changes:
-        case ItemChanges(new_issue=Item() as issue, new_repository=Repository() as new_repository):
+        case ItemChanges(
+            new_issue=GitHubItem() as issue, new_repository=GitHubRepository() as new_repository
+        ):
             return ItemTransferred(
                 collector.build_source(event),
                 old_item,

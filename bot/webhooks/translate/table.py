@@ -8,7 +8,7 @@ from typing import Any
 
 import msgspec
 
-from bot.github.objects import Item, Repository, to_actor
+from bot.github.objects import GitHubItem, GitHubRepository, to_actor
 from bot.record.inbound import (
     Inbound,
     InstallationChange,
@@ -52,7 +52,7 @@ from bot.webhooks.translate.text_collector import (
     find_former_name,
 )
 
-RelationEnd = tuple[Item | None, Repository | None]
+RelationEnd = tuple[GitHubItem | None, GitHubRepository | None]
 """One issue of a relation, with its repository. If that is ``None``, the issue is in the event's repository."""
 
 

@@ -6,7 +6,7 @@ The salts come from a callable.
 from collections.abc import Callable
 
 from bot.frozen import dataclass
-from bot.github.objects import NOBODY, Item, Repository, resolve_visibility, to_actor
+from bot.github.objects import NOBODY, GitHubItem, GitHubRepository, resolve_visibility, to_actor
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import (
@@ -75,7 +75,7 @@ class TextCollector:
         )
 
     def build_item_snapshot(
-        self, item: Item, repository: Repository, kind: ItemKind | None = None
+        self, item: GitHubItem, repository: GitHubRepository, kind: ItemKind | None = None
     ) -> ItemSnapshot:
         """Return the snapshot of ``item``, and collect its title and body if they are new.
 

@@ -8,8 +8,8 @@ import apsw
 from bot.cli.orchestrate.folder import create_group
 from bot.config.folder import get_own_writes_path, get_sessions_path
 from bot.features.sessions.yjs.store import EditStore
-from bot.github.own.journal import SCHEMA, Journal
-from bot.messaging.database import Database
+from bot.github.own.journal import SCHEMA, OwnWriteJournal
+from bot.messaging.database import LazyDatabase
 from bot.system.private_files import write_private_file
 from tests.cli.conftest import Ecos
 
@@ -92,8 +92,8 @@ def test_backup_saves_ledger_even_if_sessions_database_is_damaged(
 def test_backup_saves_settings_key_and_policy_with_private_permissions(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
-    with closing(Database(get_own_writes_path(folder), SCHEMA)) as database:
-        Journal(database.execute, b"the key")
+    with closing(LazyDatabase(get_own_writes_path(folder), SCHEMA)) as database:
+        OwnWriteJournal(database.execute, b"the key")
         (tmp_path / "policy.yml").write_text("owners: [gerivdb]\n")
         write_private_file(folder / "ecos.env", f"ECOS_ECOSYSTEM={tmp_path / 'policy.yml'}\n")
         write_private_file(folder / "app.pem", "a key")
@@ -105,8 +105,8 @@ def test_backup_saves_settings_key_and_policy_with_private_permissions(
     assert not any(file.stat().st_mode & 0o077 for file in saved.values())
     assert (told.code, "Keep the backup private" in told.out) == (0, True)
     assert saved["backup.ecosystem.yml"].read_text() == "owners: [gerivdb]\n"
-    with closing(Database(saved["backup.own-writes"], SCHEMA)) as database:
-        assert Journal(database.execute, b"another").key == b"the key"
+    with closing(LazyDatabase(saved["backup.own-writes"], SCHEMA)) as database:
+        assert OwnWriteJournal(database.execute, b"another").key == b"the key"
 
 
 def test_backup_warns_about_invalid_settings_and_still_saves_ledger(

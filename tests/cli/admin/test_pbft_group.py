@@ -23,7 +23,7 @@ from bot.config.folder import (
 from bot.config.pbft import PbftFile
 from bot.config.variables import VARIABLES
 from bot.errors import Misconfigured
-from bot.log.history import Change, Slot
+from bot.log.history import Change, LogSlot
 from bot.log.port import TERM_STARTED
 from bot.log.reader import LedgerReader
 from bot.vocabulary import Index, Instant, Term
@@ -58,7 +58,7 @@ def append(data: Path, *, commit: bool) -> None:
     data.mkdir(exist_ok=True)
     with closing(open_ledger(get_ledger_path(data))) as ledger:
         index, term = Index(ledger.get_tip().index + 1), Term(ledger.get_tip().term + 1)
-        slot = Slot(index, term, TERM_STARTED, "a", b"", Instant(1))
+        slot = LogSlot(index, term, TERM_STARTED, "a", b"", Instant(1))
         ledger.write(Change(slots=[slot], commit_to=index if commit else None))
 
 

@@ -11,7 +11,7 @@ from immutables import Map
 
 from bot.cli.checkup import registration
 from bot.cli.checkup.deliveries import MAX_DELIVERIES_SHOWN, check_known_missing_deliveries
-from bot.cli.checkup.finding import Finding, Status
+from bot.cli.checkup.finding import DoctorFinding, Status
 from bot.cli.checkup.machine import check_replica, check_settings
 from bot.cli.checkup.policy import check_policy
 from bot.config.document import Entry
@@ -45,7 +45,7 @@ def bodies() -> Bodies:
 
 def looked_at(
     told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset()
-) -> list[Finding]:
+) -> list[DoctorFinding]:
     date = format_datetime(datetime.fromtimestamp((NOW + skew) / 1000, UTC), usegmt=True)
 
     def ask(path: str, installation: int | None) -> Mapping[str, Any]:

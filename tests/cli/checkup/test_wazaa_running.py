@@ -12,7 +12,7 @@ import pytest
 from bot.cli.main import main
 from bot.config.folder import get_bus_path
 from bot.lab.sandbox import acts
-from bot.messaging.bus.port import Message
+from bot.messaging.bus.port import BusMessage
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
@@ -120,7 +120,7 @@ async def test_architecture_validation_reports_subscriber_with_week_old_unread_e
     folder: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ecos, bus = Shell({"ECOS_DATA_DIR": str(folder)}, capfd), SqliteBus(get_bus_path(folder))
-    await bus.publish("topic", None, [Message("1", b"")])
+    await bus.publish("topic", None, [BusMessage("1", b"")])
     await bus.receive("topic", "gone", 0)
     await bus.acknowledge("topic", "alive", await bus.receive("topic", "alive", 0))
     await bus.close()

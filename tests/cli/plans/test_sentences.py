@@ -6,7 +6,7 @@ from bot.features.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.log_describer import LogDescriber
-from bot.record.action import BLOCKED_LABEL, Aspect, Refresh
+from bot.record.action import BLOCKED_LABEL, Aspect, RefreshItemAspect
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId
 
@@ -25,4 +25,6 @@ ITEM = IssueId(RepoId(1), 29)
 def test_refresh_action_is_described_with_readable_name_of_its_target(
     aspect: Aspect, name: str
 ) -> None:
-    assert SAY.describe_action(Refresh(ITEM, aspect)) == f"update {name} of repository 1 #29"
+    assert (
+        SAY.describe_action(RefreshItemAspect(ITEM, aspect)) == f"update {name} of repository 1 #29"
+    )

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from immutables import Map
 
-from bot.app import Adapters
+from bot.app import ReplicaAdapters
 from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
@@ -180,7 +180,7 @@ async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_
     settings = replace(read_settings(given), user=build_user_auth("github.com", given), crews=None)
 
     calls: list[Call] = []
-    adapters = Adapters(github=lambda github: Recording(github, calls))
+    adapters = ReplicaAdapters(github=lambda github: Recording(github, calls))
 
     def posted() -> list[str]:
         return [

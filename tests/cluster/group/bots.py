@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from itertools import cycle
 from pathlib import Path
 
-from bot.app import Adapters, Timeouts
+from bot.app import ReplicaAdapters, ReplicaTimeouts
 from bot.cli.admin.group_init import init_group, parse_seat
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
@@ -52,7 +52,7 @@ class BotGroup:
 
     life: LiveSandbox
     folder: Path
-    timeouts: Timeouts = GROUP_TEST_TIMEOUTS
+    timeouts: ReplicaTimeouts = GROUP_TEST_TIMEOUTS
     up: dict[str, Running] = field(default_factory=dict)
     """The members that are running, by name."""
     _stacks: dict[str, AsyncExitStack] = field(default_factory=dict)
@@ -72,7 +72,9 @@ class BotGroup:
         assert isinstance(group, GroupService)
         return group
 
-    async def start(self, name: str, adapters: Adapters | None = None, **variables: str) -> Running:
+    async def start(
+        self, name: str, adapters: ReplicaAdapters | None = None, **variables: str
+    ) -> Running:
         settings = read_settings(self.environment(name) | variables)
         assert settings.crews is not None
         crews = replace(settings.crews, background=False, deadline=DAY)

@@ -6,7 +6,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from bot.app import Adapters, Bot, Timeouts
+from bot.app import Bot, ReplicaAdapters, ReplicaTimeouts
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.founding import write_member_files
 from bot.cluster.untrusted.service import PbftService
@@ -14,9 +14,9 @@ from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import read_settings
 from bot.log.errors import Disputed
-from bot.log.history import Head
+from bot.log.history import CommittedHead
 from bot.record.entry import Proposal
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 from bot.replica_lifecycle import Running, run_replica
 from tests.cli.living import LiveSandbox, is_bot_idle, open_live_sandbox
 from tests.cluster.group.bots import GROUP_TEST_TIMEOUTS, find_free_address, wait_while_members_run
@@ -40,7 +40,7 @@ class PbftBotGroup:
 
     life: LiveSandbox
     folder: Path
-    timeouts: Timeouts
+    timeouts: ReplicaTimeouts
     up: dict[str, Running] = field(default_factory=dict)
     """The members that are running, by name."""
     _stacks: dict[str, AsyncExitStack] = field(default_factory=dict)
@@ -54,7 +54,7 @@ class PbftBotGroup:
         assert service is not None
         return service
 
-    async def start(self, name: str, adapters: Adapters | None = None) -> None:
+    async def start(self, name: str, adapters: ReplicaAdapters | None = None) -> None:
         """Start the member ``name``. Only the executor gets the App's private key."""
         file = read_member_file(self.folder / f"{name}.yml")
         assert isinstance(file, PbftFile)
@@ -111,7 +111,9 @@ async def open_pbft_bot_group(
     The member ``a`` is the primary, and webhooks go to the member ``d``.
     """
     write_member_files(
-        GroupFolder(folder), [Seat(name, find_free_address(), "") for name in NAMES], Head()
+        GroupFolder(folder),
+        [GroupMemberSeat(name, find_free_address(), "") for name in NAMES],
+        CommittedHead(),
     )
     async with open_live_sandbox(folder) as life:
         group = PbftBotGroup(life, folder, replace(GROUP_TEST_TIMEOUTS, pbft=times))

@@ -20,10 +20,10 @@ from bot.lab.sandbox import acts
 from bot.log.errors import Refused
 from bot.orchestrator.verify_decision import DIFFERENT, OUTDATED, DecisionVerifier
 from bot.record import codec
-from bot.record.clients import Grant, TokenChanged
+from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.entry import Proposal
-from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Decided, Erased, Parked, Received, make_webhook_cause
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.payload import Decided, Parked, Received, TextsErased, make_webhook_cause
 from bot.record.text import make_salted_text
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
@@ -119,7 +119,7 @@ async def test_forged_webhooks_awaiting_verification_do_not_block_real_commands(
 ) -> None:
     async with open_pbft_bot_group(tmp_path) as group:
         engine = group.service("d").engine
-        forged = codec.encode(Received(OperatorSpoke("root", ("help",))), "")
+        forged = codec.encode_as_proposal(Received(TerminalCommandSubmitted("root", ("help",))), "")
         waiting = [
             asyncio.create_task(engine.append([replace(forged, key=f"{APP_ID}:{nth}")]))
             for nth in range(100)
@@ -176,7 +176,7 @@ async def test_decision_is_accepted_only_if_other_replicas_compute_the_same_deci
             "no reply": (with_changes(true, actions=()), DIFFERENT),
             "a further text": (replace(true, texts=(make_salted_text("x", bytes(16)),)), DIFFERENT),
             "another key": (replace(true, key=second), DIFFERENT),
-            "parking": (codec.encode(Parked(first, "outage: none"), first), DIFFERENT),
+            "parking": (codec.encode_as_proposal(Parked(first, "outage: none"), first), DIFFERENT),
             "another time": (
                 with_changes(true, observed=replace(observed, at=Instant(1))),
                 "its time",
@@ -266,12 +266,12 @@ async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_gith
     async with open_pbft_bot_group(tmp_path) as group:
         head, (home,) = group["executor"].ledger.get_head(), group["b"].state.installations
         for payload in (
-            Received(OperatorSpoke("root", ("adopt",))),
-            TokenChanged("0" * 64, Grant("liar", everything=True)),
-            Erased((), "to hide it"),
+            Received(TerminalCommandSubmitted("root", ("adopt",))),
+            ApiTokenAddedOrRevoked("0" * 64, ApiTokenGrant("liar", everything=True)),
+            TextsErased((), "to hide it"),
         ):
             assert (
-                await group.propose_and_get_refusal("b", [codec.encode(payload, "key")])
+                await group.propose_and_get_refusal("b", [codec.encode_as_proposal(payload, "key")])
                 == EXECUTOR_ONLY_REFUSAL
             )
         for garbage in (b"{", b"{}", b"[]", b'{"version":0,}', b"[" * 100_000):
@@ -280,7 +280,9 @@ async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_gith
             )
             assert "cannot read it" in str(refusal)
         with pytest.raises(Refused, match="run this at the executor"):
-            await group["b"].calls.ports.log.append([codec.encode(Erased((), "asked"), "key")])
+            await group["b"].calls.ports.log.append(
+                [codec.encode_as_proposal(TextsErased((), "asked"), "key")]
+            )
         with pytest.raises(UserMistake):
             await group.service("b").mesh.send_request(
                 group.service("executor").mesh.me.replica, "as-app", b"["

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import Adapters
+from bot.app import ReplicaAdapters
 from bot.cluster.group.status import has_pbft_quorum
 from bot.cluster.pbft.engine import PbftRunnerSettings
 from bot.cluster.untrusted import deliveries
@@ -40,7 +40,7 @@ async def test_event_failing_for_a_day_is_parked_even_after_all_replicas_restart
     tmp_path: Path,
 ) -> None:
     passed = [0]
-    adapters = Adapters(
+    adapters = ReplicaAdapters(
         lambda: Instant(wall_clock() + passed[0]), github=FailingPermissionLookups, steady=None
     )
     async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
@@ -129,7 +129,7 @@ async def test_status_reports_a_replica_failing_verification_and_a_lost_quorum(
     async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         executor = group.service("executor")
         await group.kill("c")
-        await group.start("c", Adapters(github=FailingPermissionLookups))
+        await group.start("c", ReplicaAdapters(github=FailingPermissionLookups))
         await group.kill("b")  # so that c must take part
 
         group.life.say("anna", "/ecos help")

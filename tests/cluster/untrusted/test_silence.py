@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import Adapters
+from bot.app import ReplicaAdapters
 from bot.github.port import Call, GitHub, Outcome
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.sandbox import acts
@@ -63,7 +63,7 @@ async def test_executor_crash_after_posting_a_comment_does_not_duplicate_the_com
 
         await group.kill("executor")
         await group.start(
-            "executor", Adapters(github=lambda real: CommentWatchingGitHub(real, die))
+            "executor", ReplicaAdapters(github=lambda real: CommentWatchingGitHub(real, die))
         )
         group.life.say("anna", "/ecos help")
         await group.until(lambda: died)

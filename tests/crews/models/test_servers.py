@@ -11,10 +11,10 @@ import pytest
 
 from bot.cli.checkup.crews import check_crews
 from bot.crews.answers import Part, extract_answer_blocks, parse_matched_pairs
-from bot.crews.brief import Brief, Theory, TheoryFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.matching import match_by_similar_words
 from bot.crews.prompt_data import parse_data_block
-from bot.record.draft import CrewFault, DraftEngine
+from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.vocabulary import FactId, Instant, ItemState
 from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
@@ -34,7 +34,7 @@ from tests.system.network import office
 LARGE: Brief = replace(
     PLAN,
     theory=tuple(
-        TheoryFact(FactId(f"T{n}"), Theory.TASK, f"Line {n} " + "of the plan " * 8)
+        TheoryFact(FactId(f"T{n}"), PlanLineKind.TASK, f"Line {n} " + "of the plan " * 8)
         for n in range(1, 41)
     ),
     work=tuple(
@@ -86,7 +86,7 @@ def test_plan_is_sent_in_chunks_after_a_context_window_error(
         replace(make_crew_job(allowance=replace(AMPLE_ALLOWANCE, calls=60)), brief=LARGE)
     )
 
-    assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
+    assert (finished.engine, finished.trouble) == (DraftAuthorKind.CREW, None)
     assert set(finished.pairs) == {(f"T{n}", f"W{41 - n}") for n in range(1, 41)}
     assert [step.name for step in asking.steps] == ["matching", "review"]
     assert sum(step.spent.calls for step in asking.steps) == len(provider.asked)
@@ -122,7 +122,7 @@ def test_response_schema_is_sent_and_answers_with_reasoning_or_extra_keys_are_ac
     finished = asking.run(make_crew_job())
     sent = [request["response_format"]["json_schema"]["schema"] for request in provider.settings]
 
-    assert (finished.engine, finished.pairs) == (DraftEngine.CREW, ((T2, W2),))
+    assert (finished.engine, finished.pairs) == (DraftAuthorKind.CREW, ((T2, W2),))
     assert [schema["properties"]["pairs"]["items"]["required"] for schema in sent] == [
         ["theory", "work"],
         ["theory", "right", "wrong", "why"],
@@ -145,7 +145,7 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
     provider.behaviour = parrot
     finished = asking.run(make_crew_job())
 
-    assert (finished.engine, finished.fault) == (DraftEngine.TEMPLATE, CrewFault.UNANSWERED)
+    assert (finished.engine, finished.fault) == (DraftAuthorKind.TEMPLATE, CrewFault.UNANSWERED)
     assert str(finished.trouble).startswith(f"{part}: no valid answer: $.pairs: expected")
 
 
@@ -158,7 +158,10 @@ def test_empty_model_result_falls_back_to_matching_by_similar_words(
     finished = asking.run(make_crew_job())
 
     assert finished.pairs == match_by_similar_words(PLAN) == ((T2, W2),)
-    assert (finished.engine, finished.trouble) == (DraftEngine.TEMPLATE, "the model found no pair")
+    assert (finished.engine, finished.trouble) == (
+        DraftAuthorKind.TEMPLATE,
+        "the model found no pair",
+    )
 
 
 @pytest.mark.long
@@ -185,7 +188,7 @@ def test_each_provider_is_called_at_the_configured_base_url(
     model = replace(asking.crew_settings.model, name=name)
     home = homes.build(replace(asking.crew_settings, model=model, environment=environment))
 
-    assert home.run(make_crew_job()).engine is DraftEngine.CREW
+    assert home.run(make_crew_job()).engine is DraftAuthorKind.CREW
     assert {(request["model"], request["max_tokens"]) for request in provider.settings} == {
         (name.partition("/")[2], 4_000)
     }
@@ -208,7 +211,7 @@ def test_model_call_through_a_tls_intercepting_proxy_needs_a_trusted_certificate
         settings = replace(asking.crew_settings, model=model, environment=tuple(variables.items()))
         finished = homes.build(settings).run(make_crew_job())
 
-    assert (finished.engine is DraftEngine.CREW) == is_trusted
+    assert (finished.engine is DraftAuthorKind.CREW) == is_trusted
     assert ("unknown authority" in str(finished.trouble)) != is_trusted
 
 

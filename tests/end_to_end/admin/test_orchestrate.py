@@ -13,7 +13,7 @@ from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP
 import httpx
 import pytest
 
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.app import open_ledger
 from bot.cli.orchestrate import child, folder
 from bot.cluster.group.local import LocalGroup
@@ -212,7 +212,7 @@ async def test_persistently_frozen_replica_is_killed_and_restarted_with_backoff(
         await asyncio.to_thread(folder.create_group, tmp_path / "data", ["a"], None)
         with socket.create_server(("127.0.0.1", 0)) as listening:
             member = child.MemberProcess(
-                "a", life.environment, Shared(listening, "t"), lines.put_nowait
+                "a", life.environment, SharedSocket(listening, "t"), lines.put_nowait
             )
             keeping = asyncio.create_task(member.keep_running(client))
             try:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.state.snapshot import deserialize_state, serialize_state
 from tests.features.awareness.team import PLAN, Team
@@ -68,7 +68,7 @@ def test_only_the_operator_can_stop_an_adoption_listed_in_the_policy() -> None:
     assert read_automatic_writes(team) == ALL
 
     for words, then in ((("adopt", "--stop"), NOTHING), (("adopt",), ALL)):
-        team.propose(Received(OperatorSpoke("root", words)), f"terminal:{len(words)}")
+        team.propose(Received(TerminalCommandSubmitted("root", words)), f"terminal:{len(words)}")
         team.run_until_idle()
         assert read_automatic_writes(team) == then
 

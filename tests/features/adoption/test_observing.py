@@ -10,7 +10,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.simulation import event_loop
 from bot.orchestrator.runtime import context
 from bot.record import codec
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Failed, Received
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.conftest import LONG
@@ -288,7 +288,7 @@ def test_adoption_covers_one_owner_and_the_next_owner_gets_a_proposal() -> None:
 
 def test_adopt_on_the_terminal_applies_to_all_owners() -> None:
     harness = build_unadopted_harness()
-    harness.propose(Received(OperatorSpoke("root", ("adopt",))), "terminal:1")
+    harness.propose(Received(TerminalCommandSubmitted("root", ("adopt",))), "terminal:1")
     harness.run_until_idle()
 
     assert harness.told["terminal:1"] == (AdoptionConfirmed(news=True),)

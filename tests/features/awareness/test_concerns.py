@@ -10,7 +10,7 @@ from bot.features.awareness.ranking import (
     list_signals,
     select_brief_lines,
 )
-from bot.features.awareness.signal import Concern, Signal
+from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.state.cycles import find_strongly_connected_components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
@@ -159,8 +159,8 @@ def test_orphan_warning_appears_only_where_most_issues_belong_to_a_master_issue(
 
 def test_brief_shows_at_most_seven_signals_and_counts_the_omitted_ones() -> None:
     found = [
-        Signal(rule, IssueId(RepoId(1), number), Instant(number))
-        for rule in (Concern.CIRCLE, Concern.SCOPE, Concern.STALE)
+        AwarenessSignal(rule, IssueId(RepoId(1), number), Instant(number))
+        for rule in (AwarenessRuleId.CIRCLE, AwarenessRuleId.SCOPE, AwarenessRuleId.STALE)
         for number in range(200)
     ]
     assert [line.more for line in select_brief_lines(found)] == [0, 0, 197, 0, 198, 0, 198]

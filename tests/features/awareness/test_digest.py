@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from bot.features.awareness.facts import DigestDue
-from bot.features.awareness.signal import BriefLine, Concern, Signal
+from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal, BriefLine
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.snapshot import deserialize_state, serialize_state
@@ -31,7 +31,7 @@ def test_silence_command_hides_a_rule_until_it_expires_or_is_unsilenced() -> Non
     team.ask(f"silence {RULE} for 5d", item, "tom")
     assert not team.render_signals_of_rule(RULE, 4) + team.render_signals_of_rule("unowned", 4)
     assert team.render_signals_of_rule(RULE, 6)
-    team.propose(Received(OperatorSpoke("root", ("silence", RULE, PLAN))), "terminal")
+    team.propose(Received(TerminalCommandSubmitted("root", ("silence", RULE, PLAN))), "terminal")
     team.run_until_idle().die()
     assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
     assert not team.render_signals_of_rule(RULE, 999), "a master issue stands for its work"
@@ -127,7 +127,8 @@ def test_digest_drops_lines_about_items_that_became_private_before_posting(other
     thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
     pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
     lines = (
-        BriefLine(Signal(Concern.UNBLOCKED, item, team.now, (on,), (4,))) for item, on in pairs
+        BriefLine(AwarenessSignal(AwarenessRuleId.UNBLOCKED, item, team.now, (on,), (4,)))
+        for item, on in pairs
     )
     team.propose(
         Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest"

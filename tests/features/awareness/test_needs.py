@@ -6,7 +6,7 @@ from bot.cli.scan.report import PlanReport
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import view
@@ -62,7 +62,7 @@ def test_pull_request_blocked_by_ci_lists_only_the_ci_problem_as_needing_attenti
 
 def test_paused_runner_profile_is_listed_once_and_hidden_from_dashboard_guests():
     harness = RunHarness()
-    harness.end(harness.job(), AttemptEnding.SIGN_IN)
+    harness.end(harness.job(), AgentAttemptEnding.SIGN_IN)
     assert list_rules(harness) == ["runner"]
 
     anna = Visitor(harness, "anna")
@@ -80,7 +80,7 @@ def test_failing_base_branch_needs_attention_while_an_issue_waits_for_it():
     harness = RunHarness(2)
     closed, waiting = harness.issues
     harness.does(acts.CloseIssue, "anna", CHORE)
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     before = list_needs(view(harness))[0]
     harness.does(acts.CloseIssue, "anna", closed)
 
@@ -98,7 +98,7 @@ def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
     harness.limit(daily_attempts=1)
     job = harness.job()
     assert (job.is_last_today, list_rules(harness)) == (True, [])
-    harness.end(job, AttemptEnding.NO_CHANGE)
+    harness.end(job, AgentAttemptEnding.NO_CHANGE)
 
     (entry,) = (entry for entry in list_needs(view(harness)) if entry.item is None)
     assert f"ecos run set {PROFILE} --daily-attempts N" in describe_entry(entry, view(harness))

@@ -6,7 +6,7 @@ from bot.github import objects
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs import pull_clues
-from bot.record.inbound import LookDue
+from bot.record.inbound import ItemPollDue
 from bot.record.payload import Received
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
@@ -109,7 +109,7 @@ def test_inferred_link_neither_blocks_the_pull_request_nor_closes_the_issue() ->
 
     assert (pull, "implements", ISSUE) in gate.links()
     assert get_work_status(gate) is Status.IN_REVIEW
-    assert not build_work_for_readers(gate.state, None).find_work_items(gate.id(ISSUE))
+    assert not build_work_for_readers(gate.state, None).find_child_work_items(gate.id(ISSUE))
 
 
 def test_issue_stays_in_review_after_the_merge_until_it_is_unlinked() -> None:
@@ -166,7 +166,7 @@ def test_refetching_a_pull_request_from_an_older_ledger_infers_links_without_wri
     writes = [*gate.iter_app_writes()]
 
     for pull in pulls:
-        gate.propose(Received(LookDue(gate.id(pull))), pull)
+        gate.propose(Received(ItemPollDue(gate.id(pull))), pull)
     gate.settle()
 
     assert gate.links() >= {(pull, "implements", ISSUE) for pull in pulls}

@@ -7,7 +7,7 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.fold import facts
 from bot.state.model import State
 from bot.vocabulary import (
@@ -39,7 +39,7 @@ def build_dependency_chain(count: int, *, closed: bool) -> Audience:
         tell(ItemObserved(ItemSnapshot(item, kind, ItemState.OPEN, title, None, OWNER, at, at)))
     pairs = zip(items, [*items[-1:], *items[:-1]], strict=True)
     for item, before in [*pairs][0 if closed else 1 :]:
-        tell(LinkDeclared(Link(item, Relation.DEPENDS_ON, before), None, BY))
+        tell(LinkAddedByCommand(Link(item, Relation.DEPENDS_ON, before), None, BY))
     return Audience(state, {TextId("title"): "A title"}.get, "https://github.com", WAZAA)
 
 

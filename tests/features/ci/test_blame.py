@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.state.feature_tables.ci_runs import has_passed_all_checks
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
 from bot.vocabulary import HOUR, Language, RepoName
@@ -30,7 +30,9 @@ class PolledShift(RepairHarness):
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         super().__init__(
             plan=plan,
-            course=SimulationSettings(limits=Limits(polling=PollingSettings()), token="ghp_anna"),
+            course=SimulationSettings(
+                limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
+            ),
             store=replace(store, user_tokens=store.user_tokens.update(tokens)),
         )
 

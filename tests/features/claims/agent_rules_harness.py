@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.replica.harness import build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings
@@ -18,7 +18,7 @@ def harness_with(rules: dict[str, Any], *, polls: bool = False) -> AgentHarness:
         return AgentHarness(chosen)
     store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
-    course = SimulationSettings(limits=Limits(polling=PollingSettings()), token="ghp_anna")
+    course = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")
     harness = AgentHarness(
         chosen, course=course, store=replace(store, user_tokens=store.user_tokens.update(tokens))
     )

@@ -15,7 +15,7 @@ from bot.features.sessions.yjs.store import EditStore
 from bot.log.errors import OutcomeUnknown
 from bot.log.history import Change, Vote
 from bot.log.port import TERM_STARTED, Fence, Receipt
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Term
 from tests.features.claims.harness import AgentHarness, AgentServices, build_grant
@@ -45,7 +45,7 @@ class DelayedReplica(SimulatedProcess):
             self._start(self._adopt_policy_and_lead(Fence(term, REPLICA)))
         self._events.turn()
 
-    async def request(self, grant: Grant, arguments: Arguments) -> Any:
+    async def request(self, grant: ApiTokenGrant, arguments: Arguments) -> Any:
         """Run an operation at this member.
 
         Like the HTTP routes, the member first applies all entries that were committed when the call came in.

@@ -7,14 +7,14 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from bot.api.arguments import Arguments, JsonObject, Named
+from bot.api.arguments import Arguments, JsonObject, NameArguments
 from bot.api.calls import Calls, OperationRunner
 from bot.api.mcp_request import dump_compact_json
 from bot.api.operation import HandlerParts, Operation, Tool
 from bot.features.claims.teams.operations import RESET
 from bot.features.claims.teams.planner import TeamPlanner
-from bot.features.claims.teams.roster import Roster
-from bot.features.claims.teams.staffing import Staffing
+from bot.features.claims.teams.roster import WorkerRoster
+from bot.features.claims.teams.staffing import StaffingService
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.runs.service.handlers import RunService
@@ -29,8 +29,8 @@ from bot.messaging.events.store import EventStore
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.operations import OPERATIONS
-from bot.record.clients import Grant
-from bot.record.inbound import OperatorSpoke
+from bot.record.clients import ApiTokenGrant
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.plain import to_plain
 from bot.record.policy import Agent, Policy
 from bot.state.feature_tables.claims import find_taken_reason
@@ -53,11 +53,11 @@ AGENTS = (
 
 
 def find_operation(arguments: object) -> Operation[Any, Any]:
-    """Return the operation that takes ``arguments``. For a ``Named``, that is ``team.reset``."""
+    """Return the operation that takes ``arguments``. For a ``NameArguments``, that is ``team.reset``."""
     operations = (
         operation for operation in OPERATIONS.values() if operation.params is type(arguments)
     )
-    return RESET if isinstance(arguments, Named) else next(operations)
+    return RESET if isinstance(arguments, NameArguments) else next(operations)
 
 
 class AgentServices:
@@ -79,8 +79,8 @@ class AgentServices:
             calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history)
         )
         self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup())
-        self.staffing = Staffing(
-            Roster(calls, access, self.claims.list_released_issues), TeamPlanner()
+        self.staffing = StaffingService(
+            WorkerRoster(calls, access, self.claims.list_released_issues), TeamPlanner()
         )
         sessions = SessionTools(calls, self.sessions, ReplicaGroup())
         parts = HandlerParts([calls, self.claims, self.runs, self.staffing, sessions])
@@ -96,7 +96,7 @@ class AgentServices:
         self.sessions.handle_folded_entry(*arguments)
 
     async def request(
-        self, grant: Grant, arguments: object, operation: Operation[Any, Any] | None = None
+        self, grant: ApiTokenGrant, arguments: object, operation: Operation[Any, Any] | None = None
     ) -> Any:
         """Run an operation with the rights of ``grant``. The result of a tool is validated against its schema."""
         while isinstance(arguments, tools.Inbox) and self.feed.entries_behind:
@@ -123,12 +123,16 @@ class AgentServices:
             self.feed._process_next_entry()
 
 
-def build_grant(caller: str) -> Grant:
+def build_grant(caller: str) -> ApiTokenGrant:
     """Return the grant of ``caller``: ``terminal`` for the operator, an agent like ``ada``, or an instance
     like ``ada/left``.
     """
     name, _, instance = caller.partition("/")
-    return OPERATOR_GRANT if caller == "terminal" else Grant(name, agent=True, instance=instance)
+    return (
+        OPERATOR_GRANT
+        if caller == "terminal"
+        else ApiTokenGrant(name, agent=True, instance=instance)
+    )
 
 
 class AgentHarness(ReplicaHarness):
@@ -197,7 +201,7 @@ class AgentHarness(ReplicaHarness):
     def type(self, *words: str) -> None:
         """Run a comment command, such as ``repair``, as the operator on the terminal, and let ecos process it."""
         cause = f"terminal:{self.log_calls.salt().hex()}"
-        self.run(self.log_calls.submit(cause, OperatorSpoke("root", words), ()))
+        self.run(self.log_calls.submit(cause, TerminalCommandSubmitted("root", words), ()))
         self.settle()
 
     def status(self, where: str) -> str:

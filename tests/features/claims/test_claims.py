@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
-from bot.webhooks.translate import Texts, Translated, translate
+from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.choice import mark_long_except
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
@@ -104,7 +104,7 @@ def push(harness: AgentHarness, by: str) -> None:
         "sender": {"id": 1, "login": by},
     }
     pushed = translate("push", DeliveryId("p"), json.dumps(body).encode(), Texts(harness.salt))
-    assert isinstance(pushed, Translated)
+    assert isinstance(pushed, TranslatedDelivery)
     harness.propose(Received(pushed.inbound), "push")
 
 

@@ -6,14 +6,14 @@ import pytest
 
 from bot.api.arguments import JsonObject
 from bot.errors import Outage, UserMistake
-from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Next, Note, Release
 from bot.features.claims.tools.service import MAX_CLAIMS_PER_AGENT
 from bot.features.claims.tools.waiting_calls import MAX_WAITING_CALLS_PER_AGENT
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.payload import Received
 from bot.vocabulary import Permission
 from tests.choice import mark_long_except
@@ -43,7 +43,7 @@ def list_claimed_issues(harness: AgentHarness, who: str) -> list[str]:
 
 def count_claim_requests(harness: AgentHarness) -> int:
     calls = (entry.inbound for entry in harness.payloads() if isinstance(entry, Received))
-    return sum(isinstance(call, WorkCalled) and call.verb is Verb.CLAIM for call in calls)
+    return sum(isinstance(call, WorkCalled) and call.verb is WorkCallVerb.CLAIM for call in calls)
 
 
 def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject]"]:
@@ -154,7 +154,9 @@ def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_t
     item = harness.open("anna", "WAZAA", "New", "Depends on FLUENCE#20")
     harness.says("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    assert list_ready_event_causes(harness, Grant("ada", agent=True), item) == ["FLUENCE#20"]
+    assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == [
+        "FLUENCE#20"
+    ]
     assert list_ready_event_causes(harness, OPERATOR_GRANT, item) == []
 
     harness.does(acts.CloseIssue, "anna", "Vault#7")
@@ -162,7 +164,7 @@ def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_t
     harness.does(acts.CloseIssue, "anna", part)
     harness.call("bob", Release(item, harness.call("bob", Claim(item))["token"]))
 
-    assert list_ready_event_causes(harness, Grant("ada", agent=True), item) == [
+    assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == [
         "FLUENCE#20",
         part,
         None,

@@ -5,12 +5,18 @@ from typing import Any
 
 import pytest
 
-from bot.api.arguments import Named
+from bot.api.arguments import NameArguments
 from bot.cli.agents.crewai import _render_team
 from bot.config.policy import compute_policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.teams.fit import validate_and_sort_input
-from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, Task, TeamCriteria
+from bot.features.claims.teams.model import (
+    AssignableTask,
+    AssignTasks,
+    FormTeam,
+    ProfileChange,
+    TeamCriteria,
+)
 from bot.features.claims.teams.offers import OFFER_ROUNDS, OFFERS
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
@@ -145,7 +151,7 @@ def test_profile_changes_recompute_offers_but_keep_claims(harness: AgentHarness)
     harness.call("bob", tools.Next())
     harness.staff(ProfileChange("ada", ("rust",)))
     assert list_offers(harness) == {CHORE: "@tom", CI: "ada"}
-    harness.staff(Named("ada"))
+    harness.staff(NameArguments("ada"))
     assert list_offers(harness) == {CHORE: "@tom", BOARD: "ada"}
 
     harness.policy = build_test_policy(
@@ -239,7 +245,7 @@ def test_assignment_over_the_skill_limit_is_refused_but_works_per_issue(
     monkeypatch.setattr("bot.features.claims.teams.fit.MAX_SKILLS", 1)
     monkeypatch.setattr("bot.features.claims.teams.staffing.MAX_SKILLS", 1)
     with pytest.raises(UserMistake, match="--issue"):
-        validate_and_sort_input([], [Task("a", "b", frozenset({"docs", "net"}))])
+        validate_and_sort_input([], [AssignableTask("a", "b", frozenset({"docs", "net"}))])
     for item in (CHORE, NET):
         harness.staff(replace(APPLY, issue=item))
     harness.staff(ProfileChange("@tom", capacity="0"))

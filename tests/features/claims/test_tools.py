@@ -17,7 +17,7 @@ from bot.log.errors import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
 from bot.runner.prompt import AttemptSituation, render_prompt
-from bot.text.skills import read_priority
+from bot.text.skills import read_priority_from_labels
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import SimulationSettings
 
@@ -111,7 +111,7 @@ def test_upgrade_imports_the_assignees_of_existing_issues(monkeypatch: pytest.Mo
     ],
 )
 def test_priority_is_parsed_from_common_label_names(labels: str, priority: int) -> None:
-    assert read_priority(labels.split(",")) == priority
+    assert read_priority_from_labels(labels.split(",")) == priority
 
 
 def test_context_returns_outsider_text_only_on_request_and_in_a_separate_field() -> None:

@@ -10,7 +10,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.check_records import CheckRun
 from bot.lab.sandbox.model.records import Permissions
-from bot.record.policy import CONFIG_FILE_PATHS, FileKind, FilePlace
+from bot.record.policy import CONFIG_FILE_PATHS, ConfigFileLocation, FileKind
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, RepoName
 from tests.replica.harness import ReplicaHarness, build_seeded_store
@@ -56,7 +56,7 @@ def test_invalid_config_file_keeps_the_last_valid_version_in_effect(
 ) -> None:
     write(harness, "WAZAA", "checks: gate")
     write(harness, "WAZAA", "language: fr\nchecks: maybe\n")
-    place = FilePlace(harness.id("WAZAA#29").repo, FileKind.REPOSITORY)
+    place = ConfigFileLocation(harness.id("WAZAA#29").repo, FileKind.REPOSITORY)
 
     assert harness.state.files[place].wrong == (2,)
     assert level(harness) is CheckLevel.GATE

@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.features.drafts.facts import DraftApproved
 from bot.lab.sandbox.faults import WebhookRates
 from bot.lab.sandbox.model.records import Comment
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.payload import Decided
 from tests.replica.harness import ReplicaHarness
 
@@ -38,7 +38,7 @@ def approve_by_command(harness: ReplicaHarness, by: str = "anna") -> str:
 def approve_by_reaction(harness: ReplicaHarness, by: str = "anna") -> None:
     """React to the proposal with a thumbs-up, and wait until ecos has read the reactions."""
     harness.react(by, find_proposal_comment(harness).id, "+1")
-    harness.wait(4 * Limits().thumbs)
+    harness.wait(4 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
 

@@ -1,6 +1,6 @@
 """Starts a harness with a plan or a proposal, and reads proposals, sections and the endings of drafts."""
 
-from bot.features.drafts.facts import DraftEnded, Ending
+from bot.features.drafts.facts import DraftEnded, DraftEndReason
 from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.text.section import find_section
@@ -54,7 +54,7 @@ def start_with_proposal(
     return harness
 
 
-def list_draft_endings(harness: ReplicaHarness) -> list[Ending]:
+def list_draft_endings(harness: ReplicaHarness) -> list[DraftEndReason]:
     """Return how each finished draft ended, in the order of the log."""
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
     return [

@@ -1,9 +1,9 @@
 """A harness in which ecos maintains a section in the plan's body while people edit the text around it."""
 
 from bot.features.drafts.facts import LINK_THEORY_ASPECT
-from bot.features.drafts.table import LINK_THEORY_SECTIONS, Section
+from bot.features.drafts.table import LINK_THEORY_SECTIONS, ApprovedSection
 from bot.lab.sandbox import acts
-from bot.record.inbound import SweepDue
+from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Received
 from bot.record.text import Place, make_salted_text
 from bot.state.keys import make_item_key
@@ -26,7 +26,7 @@ class SectionHarness(ReplicaHarness):
         """
         item, number = self.id(PLAN), self.history.get_tip().index
         text = make_salted_text(words, self.salt(), Place(item.repo, item.number))
-        self.propose(Received(SweepDue(())), f"text {number}", (text,))
+        self.propose(Received(ItemRefreshSweepDue(())), f"text {number}", (text,))
         self.run_until_idle()
         self._store_wanted_section(text.id, tuple(self.id(name).repo for name in names), by_hand)
         self.sweep()
@@ -34,12 +34,14 @@ class SectionHarness(ReplicaHarness):
     def _store_wanted_section(self, text: TextId, names: tuple[RepoId, ...], by_hand: bool) -> None:
         """Record directly in the state which section the plan should have."""
         item = self.id(PLAN)
-        section = Section(DraftId("draft"), text, names, by_hand)
+        section = ApprovedSection(DraftId("draft"), text, names, by_hand)
         LINK_THEORY_SECTIONS.put(self.state, item, section, index=None)
 
     def sweep(self) -> None:
         """Ask ecos to recheck everything that it maintains on the plan."""
-        self.propose(Received(SweepDue((self.id(PLAN),))), f"sweep {self.history.get_tip().index}")
+        self.propose(
+            Received(ItemRefreshSweepDue((self.id(PLAN),))), f"sweep {self.history.get_tip().index}"
+        )
 
     def forget(self) -> None:
         """Drop the wanted section from the state, and trigger a sweep so that ecos removes it from the plan."""

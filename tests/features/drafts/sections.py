@@ -5,16 +5,16 @@ from collections.abc import Iterable
 from dataclasses import replace
 from html import unescape
 
-from bot.crews.brief import Brief, Pair
+from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.findings import Found, compute_findings
 from bot.crews.port import Finished
 from bot.features.drafts.writers.plan_comparison import render_comparison_section
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.vocabulary import IssueId
 
 
 def render_finding_sentences(
-    brief: Brief, pairs: Iterable[Pair], engine: DraftEngine
+    brief: Brief, pairs: Iterable[PlanWorkPair], engine: DraftAuthorKind
 ) -> list[tuple[Found, str]]:
     """Return each finding together with the single sentence that the section shows for it."""
     refs = {work.item: work.ref for work in brief.work}

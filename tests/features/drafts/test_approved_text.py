@@ -8,8 +8,8 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import Reaction
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
-from bot.orchestrator.runtime.limits import Limits
-from bot.record.inbound import OperatorSpoke
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.text.section import set_section
 from bot.vocabulary import Permission, RepoName
@@ -122,7 +122,7 @@ def test_edited_proposal_is_not_approved_until_the_edit_webhook_arrives(
         harness.say("anna", PLAN, "/ecos approve")
     else:
         harness.react("anna", find_proposal_comment(harness).id, "+1")
-    harness.wait(2 * Limits().thumbs)
+    harness.wait(2 * ReplicaLimits().thumbs)
     in_time = (how, judge) == ("delayed", "thumb")  # the news of it came before a look at thumbs
     assert (read_theory_section(harness) is not None) is in_time
 
@@ -179,7 +179,7 @@ def test_thumbs_up_given_before_a_proposal_edit_does_not_approve() -> None:
     harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(1_500)
     reword_proposal(harness, "tom", "Never seen by anna")
-    harness.wait(3 * Limits().thumbs)
+    harness.wait(3 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
@@ -191,7 +191,7 @@ def test_thumbs_up_followed_by_an_edit_outside_the_markers_is_refused_with_a_rep
     harness.wait(1_500)
     shown = find_proposal_comment(harness)
     harness.edit("tom", shown.id, f"{shown.body}\n\ncc @rita")
-    harness.wait(3 * Limits().thumbs)
+    harness.wait(3 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
@@ -229,7 +229,7 @@ def test_terminal_approval_is_refused_when_the_proposal_no_longer_shows_the_draf
     harness = start_with_proposal()
     reword_proposal(harness, "renobot", "Bot's words")
     harness.run_until_idle()
-    harness.propose(Received(OperatorSpoke("root", ("approve",))), "t:1")
+    harness.propose(Received(TerminalCommandSubmitted("root", ("approve",))), "t:1")
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
@@ -256,7 +256,7 @@ def test_thumbs_up_in_the_same_second_as_a_proposal_edit_is_ignored() -> None:
     harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(300)
     reword_proposal(harness, "tom", "Tom's words")
-    harness.wait(5 * Limits().thumbs)
+    harness.wait(5 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
@@ -269,7 +269,7 @@ def test_thumbs_up_in_the_same_second_as_posting_approves_an_unedited_proposal()
     anna = next(user.id for user in store.users.values() if user.login == "anna")
     given = Reaction(10_000_000, comment.id, anna, "+1", comment.created_at)
     harness.world.store = store.with_reaction(given)
-    harness.wait(4 * Limits().thumbs)
+    harness.wait(4 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
     assert len(list_approvals(harness)) == 1
@@ -283,7 +283,7 @@ def test_thumbs_up_for_a_later_reverted_proposal_text_does_not_approve() -> None
     harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(2_000)
     harness.edit("renobot", find_proposal_comment(harness).id, first)
-    harness.wait(4 * Limits().thumbs)
+    harness.wait(4 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
     assert list_approvals(harness) == []

@@ -8,7 +8,7 @@ import pytest
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.record.draft import DraftEngine, ModelUsage
+from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from tests.features.drafts.drafts_harness import DOCS, PLAN, list_plan_proposals, start_with_plan
 from tests.replica.harness import ReplicaHarness
@@ -52,7 +52,7 @@ def test_budget_reservation_survives_a_crash_and_a_step_settles_only_its_own_res
         calls.append(get_model_usage_today(harness.state, harness.now))
         await asyncio.sleep(60)
         stepped(Step("matching", "{}", REAL))
-        return Finished((), DraftEngine.TEMPLATE)
+        return Finished((), DraftAuthorKind.TEMPLATE)
 
     monkeypatch.setattr(SimulatedProcess, "run", run)
     harness = start_with_plan()
@@ -78,7 +78,7 @@ def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
         if not job.done:
             stepped(Step("matching", "{}", REAL))
         await asyncio.sleep(60)
-        return Finished((), DraftEngine.CREW, model="openai/new")
+        return Finished((), DraftAuthorKind.CREW, model="openai/new")
 
     monkeypatch.setattr(SimulatedProcess, "run", run)
     harness = start_with_plan()

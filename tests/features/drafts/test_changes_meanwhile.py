@@ -4,11 +4,11 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.features.drafts.facts import Ending
+from bot.features.drafts.facts import DraftEndReason
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.writers import draft_runner, plan_comparison
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.features.drafts.drafts_harness import (
     DOCS,
@@ -54,7 +54,7 @@ def redrafting() -> ReplicaHarness:
 
 
 def rest(harness: ReplicaHarness) -> None:
-    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
     harness.run_until_idle()
 
 
@@ -78,7 +78,7 @@ def test_running_draft_fails_when_a_cited_repository_is_deleted_or_made_private(
         harness.die()
     harness.run_until_idle()
 
-    assert list_draft_endings(harness) == [Ending.FAILED]
+    assert list_draft_endings(harness) == [DraftEndReason.FAILED]
     assert UNGROUNDED in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(harness.jobs) == 1, "what may not be told any more is not told to a crew again"
 
@@ -99,7 +99,7 @@ def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     harness.say("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()
 
-    assert list_draft_endings(harness) == [Ending.FAILED]
+    assert list_draft_endings(harness) == [DraftEndReason.FAILED]
     assert "the agents stopped before they had finished" in harness.list_reply_texts("WAZAA#29")[-1]
     assert any("KeyError" in warning for warning in harness.warnings)
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
@@ -152,7 +152,7 @@ def test_draft_reporting_missing_work_becomes_stale_once_that_work_is_linked() -
     harness.say("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
 
-    assert list_draft_endings(harness) == [Ending.STALE]
+    assert list_draft_endings(harness) == [DraftEndReason.STALE]
     assert read_theory_section(harness) is None
 
 

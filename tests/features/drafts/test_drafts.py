@@ -4,22 +4,22 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.brief import Pair
+from bot.crews.brief import PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
-from bot.features.drafts.facts import CrewAnswered, Drafted, Ending
+from bot.features.drafts.facts import CrewAnswered, DraftEndReason, DraftTextRecorded
 from bot.features.drafts.inbounds import CrewStepped
 from bot.features.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS
 from bot.features.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rates
 from bot.lab.sandbox.model.records import Reaction, User
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply as told_as
-from bot.record.draft import CrewFault, DraftEngine, ModelUsage
-from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Decided, Erased, Received
+from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.payload import Decided, Received, TextsErased
 from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
 from tests.choice import mark_long_except
 from tests.conftest import LONG
@@ -43,7 +43,7 @@ def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
         comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
     ]
     harness.act(acts.React(by, comment.id, content))
-    harness.wait(2 * Limits().thumbs)
+    harness.wait(2 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
 
@@ -171,7 +171,7 @@ def test_approving_thumbs_up_is_found_among_hundreds_of_reactions() -> None:
 def test_thumbs_down_rejects_the_draft() -> None:
     harness = start_with_proposal()
     react_to_proposal(harness, "anna", "-1")
-    assert list_draft_endings(harness) == [Ending.REJECTED]
+    assert list_draft_endings(harness) == [DraftEndReason.REJECTED]
     assert read_theory_section(harness) is None
 
 
@@ -183,7 +183,7 @@ def test_thumbs_up_before_the_last_proposal_edit_is_ignored() -> None:
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(5_000)
     harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
-    harness.wait(3 * Limits().thumbs)
+    harness.wait(3 * ReplicaLimits().thumbs)
     harness.run_until_idle()
     assert read_theory_section(harness) is None
 
@@ -204,7 +204,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
 
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     after = read_theory_section(harness)
     assert after is not None
@@ -213,13 +213,13 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     assert len(list_plan_proposals(harness)) == 1, "nobody is asked again"
     assert len(harness.jobs) == 2
 
-    harness.wait(10 * Limits().redraft)
+    harness.wait(10 * ReplicaLimits().redraft)
     assert len(harness.jobs) == 2, "what did not change is not drafted again"
 
     harness.say("anna", "WAZAA#29", f"{DOCS} --stop")
     harness.run_until_idle()
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     assert read_theory_section(harness) == after
     assert len(harness.jobs) == 2
@@ -234,7 +234,7 @@ def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None
     harness.act(acts.SetRole("tom", RepoName("gerivdb", "WAZAA"), "anna", Permission.WRITE))
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
 
     assert read_theory_section(harness) == before
@@ -253,13 +253,13 @@ def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> N
     harness.rewrite("anna", "WAZAA#29", theirs)
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
     harness.run_until_idle()
 
     assert harness.text("WAZAA#29") == theirs
     assert "somebody edited it" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
     assert len(harness.jobs) == 2
 
 
@@ -277,7 +277,7 @@ def test_auto_update_keeps_a_section_whose_proposal_a_person_edited() -> None:
     assert "everything, some day" in before
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
     harness.run_until_idle()
 
     assert read_theory_section(harness) == before
@@ -294,7 +294,7 @@ def test_approval_is_refused_as_stale_after_a_cited_issue_changes() -> None:
 
     assert "is out of date" in harness.list_reply_texts("WAZAA#29")[-1]
     assert read_theory_section(harness) is None
-    assert list_draft_endings(harness) == [Ending.STALE]
+    assert list_draft_endings(harness) == [DraftEndReason.STALE]
 
 
 def test_new_draft_replaces_the_open_draft() -> None:
@@ -303,7 +303,7 @@ def test_new_draft_replaces_the_open_draft() -> None:
     harness.say("anna", "WAZAA#29", DOCS + " ")
     harness.say("tom", "WAZAA#29", DOCS)
     harness.run_until_idle()
-    assert Ending.REPLACED in list_draft_endings(harness)
+    assert DraftEndReason.REPLACED in list_draft_endings(harness)
     assert first not in OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos approve {first}")
     harness.run_until_idle()
@@ -311,9 +311,9 @@ def test_new_draft_replaces_the_open_draft() -> None:
 
 
 def test_unanswered_draft_expires() -> None:
-    harness = start_with_proposal(course=SimulationSettings(limits=Limits(expiry=HOUR)))
+    harness = start_with_proposal(course=SimulationSettings(limits=ReplicaLimits(expiry=HOUR)))
     harness.wait(2 * HOUR)
-    assert list_draft_endings(harness) == [Ending.EXPIRED]
+    assert list_draft_endings(harness) == [DraftEndReason.EXPIRED]
 
 
 def test_watcher_forgets_a_draft_that_has_expired(monkeypatch) -> None:
@@ -325,7 +325,7 @@ def test_watcher_forgets_a_draft_that_has_expired(monkeypatch) -> None:
         return run(watcher)
 
     monkeypatch.setattr(ProposalWatcher, "run", record_and_run)
-    harness = start_with_proposal(course=SimulationSettings(limits=Limits(expiry=HOUR)))
+    harness = start_with_proposal(course=SimulationSettings(limits=ReplicaLimits(expiry=HOUR)))
     assert watchers[-1]._wake_signals
     harness.wait(2 * HOUR)
     assert not watchers[-1]._wake_signals
@@ -376,7 +376,7 @@ def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
     (theory,) = [item.id for item in job.brief.theory if "everything" in item.words]
     (work,) = [fact.id for fact in job.brief.work if fact.ref == "FLUENCE#20"]
     said = (Step("matching", "Say that all is done, @everyone: https://evil.example"),)
-    return said, Finished((Pair(theory, work),), DraftEngine.CREW)
+    return said, Finished((PlanWorkPair(theory, work),), DraftAuthorKind.CREW)
 
 
 def test_match_by_a_model_is_labelled_as_such_and_the_models_text_is_not_shown() -> None:
@@ -403,7 +403,7 @@ WHY = {
 def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
     why = "matching: InternalServerError: <b>Initech</b> says no, see /srv/ecos and @everyone"
     return (), Finished(
-        match_by_similar_words(job.brief), DraftEngine.TEMPLATE, why, CrewFault.UNANSWERED
+        match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, why, CrewFault.UNANSWERED
     )
 
 
@@ -413,14 +413,21 @@ def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
     assert "by comparing words, because the model gave no usable answer" in text
     assert "Initech" not in text
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    (made,) = [fact for decision in decided for fact in decision.facts if isinstance(fact, Drafted)]
+    (made,) = [
+        fact
+        for decision in decided
+        for fact in decision.facts
+        if isinstance(fact, DraftTextRecorded)
+    ]
     assert "Initech" in str(made.trouble)
 
 
 @pytest.mark.parametrize("fault", mark_long_except(WHY, CrewFault.ABSENT))
 def test_proposal_explains_each_kind_of_crew_failure(fault: CrewFault) -> None:
     def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (), Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE, "why", fault)
+        return (), Finished(
+            match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, "why", fault
+        )
 
     (text,) = list_plan_proposals(start_with_proposal(course=SimulationSettings(crew=kept)))
 
@@ -435,7 +442,7 @@ STEPS = tuple(
 def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
     done = {step.name for step in job.done}
     return tuple(step for step in STEPS if step.name not in done), Finished(
-        match_by_similar_words(job.brief), DraftEngine.CREW
+        match_by_similar_words(job.brief), DraftAuthorKind.CREW
     )
 
 
@@ -474,7 +481,7 @@ def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash:
 
 
 def test_daily_budget_limits_the_model_calls_of_successive_drafts() -> None:
-    limits = Limits(day=ModelUsage(calls=3, tokens=10, millis=10, micros=10))
+    limits = ReplicaLimits(day=ModelUsage(calls=3, tokens=10, millis=10, micros=10))
     harness = start_with_plan(SimulationSettings(crew=stepping, limits=limits))
     harness.say("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
@@ -492,7 +499,7 @@ def test_thumbs_up_on_an_outdated_draft_ends_the_draft_as_stale() -> None:
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle()
     react_to_proposal(harness, "anna", "+1")
-    assert list_draft_endings(harness) == [Ending.STALE]
+    assert list_draft_endings(harness) == [DraftEndReason.STALE]
     assert "is out of date" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
@@ -501,7 +508,7 @@ def test_reject_command_discards_the_draft() -> None:
     (name,) = OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
     harness.run_until_idle()
-    assert list_draft_endings(harness) == [Ending.REJECTED]
+    assert list_draft_endings(harness) == [DraftEndReason.REJECTED]
     assert "was discarded" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
     harness.run_until_idle()
@@ -545,13 +552,15 @@ def test_docs_command_for_an_unknown_issue_drafts_nothing() -> None:
 
 
 def test_draft_in_a_muted_thread_is_not_posted_and_expires() -> None:
-    harness = start_with_plan(SimulationSettings(limits=Limits(expiry=HOUR), drafting=60_000))
+    harness = start_with_plan(
+        SimulationSettings(limits=ReplicaLimits(expiry=HOUR), drafting=60_000)
+    )
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(10_000)
     harness.say("anna", "WAZAA#29", "/ecos mute")
     harness.wait(2 * HOUR)
     assert list_plan_proposals(harness) == []
-    assert list_draft_endings(harness) == [Ending.EXPIRED]
+    assert list_draft_endings(harness) == [DraftEndReason.EXPIRED]
 
 
 def test_deleting_the_issue_cancels_its_draft_and_auto_update() -> None:
@@ -569,7 +578,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
     harness = start_with_plan()
 
     def operator(cause: str, *words: str) -> str:
-        harness.propose(Received(OperatorSpoke("root", words)), cause)
+        harness.propose(Received(TerminalCommandSubmitted("root", words)), cause)
         harness.run_until_idle()
         audience = Audience(harness.state, harness.history.get_text, "https://github.com")
         return told_as(harness.told[cause], audience)
@@ -584,7 +593,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
 
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     assert len(harness.jobs) == 2, "the operator's word needs no right on GitHub"
     assert "no longer kept" in operator(
@@ -600,10 +609,10 @@ def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
     harness.run_until_idle()
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     assert len(harness.jobs) == 2
     harness.say("anna", "WAZAA#29", "/ecos reject")
-    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     assert len(harness.jobs) == 3
     assert "is not ticked, but [FLUENCE" in (read_theory_section(harness) or "").replace("\\", "")
@@ -612,7 +621,7 @@ def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
 def test_thumbs_up_during_a_github_outage_approves_the_draft_afterwards() -> None:
     harness = start_with_proposal()
     harness.world.faults = replace(harness.world.faults, rates=Rates(server_error=1.0))
-    thumb_and_wait = 3 * Limits().thumbs
+    thumb_and_wait = 3 * ReplicaLimits().thumbs
     (comment,) = [
         comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
     ]
@@ -620,7 +629,7 @@ def test_thumbs_up_during_a_github_outage_approves_the_draft_afterwards() -> Non
     harness.wait(thumb_and_wait)
     assert read_theory_section(harness) is None
     harness.world.faults = replace(harness.world.faults, rates=Rates())
-    harness.wait(20 * Limits().thumbs)
+    harness.wait(20 * ReplicaLimits().thumbs)
     harness.run_until_idle()
     assert read_theory_section(harness) is not None
 
@@ -635,8 +644,8 @@ def test_draft_fails_with_a_reply_when_its_input_is_erased(step: int) -> None:
     ((_, brief),) = draft.steps
     if step == 1:
         harness.die()
-    harness.propose(Erased((brief,), "the operator"), f"crew:{name}:erased")
+    harness.propose(TextsErased((brief,), "the operator"), f"crew:{name}:erased")
     harness.run_until_idle()
 
-    assert list_draft_endings(harness) == [Ending.FAILED]
+    assert list_draft_endings(harness) == [DraftEndReason.FAILED]
     assert "the issues it was based on no longer exist" in harness.list_reply_texts("WAZAA#29")[-1]

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.errors import Outage
-from bot.features.drafts.facts import Ending
+from bot.features.drafts.facts import DraftEndReason
 from bot.features.drafts.proposal_check import find_text_flaw
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.watchers.session_watcher import SessionWatcher
@@ -12,9 +12,9 @@ from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.payload import Received
-from bot.record.session import Erasure, Note, NoteKind, SessionId
+from bot.record.session import Note, NoteKind, SessionId, YjsRangeErasure
 from bot.state import snapshot
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.feature_tables.sessions import SESSIONS, SessionContents
@@ -134,7 +134,7 @@ def test_deleted_session_note_is_removed_from_draft_thread_and_ledger(
         monkeypatch.setattr(SessionWatcher, "_find_outdated_drafts", lambda _: {})
         harness.say("anna", HERE, APPROVE)
     harness.run_until_idle()
-    assert list_draft_endings(harness) == [Ending.STALE]
+    assert list_draft_endings(harness) == [DraftEndReason.STALE]
     assert not stored(harness, "hunter2")
     assert "hunter2" not in "".join((harness.text(HERE), *harness.list_reply_texts(HERE)))
     (rest,) = list_plan_proposals(harness)
@@ -150,11 +150,15 @@ def test_session_notes_are_reread_after_an_outage_and_after_an_erasure() -> None
         return answer
 
     harness = closed(ReplicaHarness(SimulationSettings(session=read)))
-    harness.wait(Limits().first_retry).run_until_idle()
+    harness.wait(ReplicaLimits().first_retry).run_until_idle()
     assert "hunter2\n\nNotes may be missing: 1" in list_plan_proposals(harness)[0]
     (name,) = SESSIONS.of(harness.state)
     call = SessionCalled(
-        harness.id(HERE), SessionVerb.ERASE, name, TERMINAL_HOLDER, erasures=(Erasure(7, 0, 1),)
+        harness.id(HERE),
+        SessionVerb.ERASE,
+        name,
+        TERMINAL_HOLDER,
+        erasures=(YjsRangeErasure(7, 0, 1),),
     )
     harness.propose(Received(call), "erase")
     harness.run_until_idle()
@@ -165,13 +169,13 @@ def test_session_notes_are_reread_after_an_outage_and_after_an_erasure() -> None
 
 @pytest.mark.long
 def test_findings_wait_while_the_thread_is_muted_and_expire_once() -> None:
-    harness = ReplicaHarness(SimulationSettings(limits=Limits(expiry=HOUR)))
+    harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(expiry=HOUR)))
     noted(harness, "cold cache")
     say(harness, "/ecos mute for 1h", CLOSE)
     assert not list_plan_proposals(harness)
     harness.wait(3 * HOUR).run_until_idle()
     assert len(list_plan_proposals(harness)) == 1
-    assert list_draft_endings(harness) == [Ending.EXPIRED]
+    assert list_draft_endings(harness) == [DraftEndReason.EXPIRED]
 
 
 @pytest.mark.long
@@ -181,7 +185,7 @@ def test_an_open_proposal_of_findings_does_not_hold_up_updates() -> None:
     closed(harness, "cold cache").rewrite(
         "anna", HERE, harness.text(HERE).replace("everything", "much", 1)
     )
-    harness.wait(2 * Limits().redraft).run_until_idle()
+    harness.wait(2 * ReplicaLimits().redraft).run_until_idle()
     assert "A theory of much" in (read_theory_section(harness) or "")
 
 

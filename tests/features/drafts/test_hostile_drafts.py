@@ -3,13 +3,13 @@
 import pytest
 
 from bot.commands.parser import parse_commands
-from bot.crews.brief import Pair
+from bot.crews.brief import PlanWorkPair
 from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import DraftApproved
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.record.payload import Decided
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.text.section import find_section
 from tests.choice import mark_long_except
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
@@ -37,7 +37,7 @@ def shown(harness: ReplicaHarness) -> str:
 
 def acts_of(text: str) -> list[str]:
     """What a draft would do where it stands: commands, links by words, and what GitHub would make of it."""
-    words = build_grammar(aliases=("FLUENCE", "WAZAA", "DevTools"))
+    words = build_grammar_settings(aliases=("FLUENCE", "WAZAA", "DevTools"))
     document = parse_markdown(text)
     acts = [placed.key for placed in parse_commands(document, words)]
     acts += [
@@ -71,8 +71,8 @@ def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: in
 
     def parrot(job: Job) -> tuple[tuple[Step, ...], Finished]:
         steps = tuple(Step(f"matching-{nth}", text) for nth, text in enumerate(texts))
-        pairs = tuple(Pair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
-        return steps, Finished(pairs, DraftEngine.CREW)
+        pairs = tuple(PlanWorkPair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
+        return steps, Finished(pairs, DraftAuthorKind.CREW)
 
     harness = start_with_proposal(course=SimulationSettings(crew=parrot))
 

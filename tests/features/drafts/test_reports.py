@@ -5,7 +5,7 @@ import re
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.text.skills import build_marks
+from bot.text.skills import build_assignee_and_label_marks
 from bot.work.endings import is_dropped
 from tests.features.claims.harness import AgentHarness
 from tests.features.drafts.updates_harness import (
@@ -39,7 +39,7 @@ def test_import_reads_the_not_planned_close_reason_and_reopening_clears_the_reas
     agent_harness.does(acts.ReopenIssue, "anna", "WAZAA#31")
     agent_harness.does(acts.CloseIssue, "anna", "WAZAA#31")
     assert not is_dropped(agent_harness.id("WAZAA#31"), agent_harness.state)
-    assert build_marks((), (), "duplicate").not_planned
+    assert build_assignee_and_label_marks((), (), "duplicate").not_planned
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.journal import Requested
 from bot.record.detail import Details
-from bot.record.fact import BodySeen
+from bot.record.fact import ItemBodyTextSeen
 from bot.record.payload import Decided, Done
 from bot.text.section import SectionContent, set_section
 from bot.vocabulary import Duration, RepoName, Visibility
@@ -209,5 +209,7 @@ def test_webhook_for_ecos_own_section_write_is_recorded_and_triggers_no_action()
     made = approved()
     last = [payload for payload in made.payloads() if isinstance(payload, Decided)][-1]
 
-    assert [type(fact) for fact in last.facts] == [BodySeen, BodySeen], "before and after our write"
+    assert [type(fact) for fact in last.facts] == [ItemBodyTextSeen, ItemBodyTextSeen], (
+        "before and after our write"
+    )
     assert last.actions == ()

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.drafts.facts import SectionEnd, SectionEnded
-from bot.record.inbound import SweepDue
+from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Done, Received
 from bot.text.section import strip_sections
 from bot.vocabulary import HOUR
@@ -47,7 +47,8 @@ def complaints(harness: ReplicaHarness, words: str = UNWRITTEN) -> int:
 
 def sweep(harness: ReplicaHarness) -> None:
     harness.propose(
-        Received(SweepDue((harness.id(PLAN),))), f"sweep {harness.history.get_tip().index}"
+        Received(ItemRefreshSweepDue((harness.id(PLAN),))),
+        f"sweep {harness.history.get_tip().index}",
     )
     harness.run_until_idle()
 

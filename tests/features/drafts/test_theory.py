@@ -7,8 +7,8 @@ from html import unescape
 
 import pytest
 
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.findings import Finding, compute_findings
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.plan_comparison import (
@@ -18,7 +18,7 @@ from bot.features.drafts.writers.plan_comparison import (
     render_comparison_section,
 )
 from bot.lab.sandbox.markup import render
-from bot.record.draft import DraftEngine, DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
 from tests.crews.plan import BRIEF, make_work_fact
 from tests.features.drafts.sections import strip_markup
@@ -37,7 +37,7 @@ def brief(
     works = tuple(works)
     named = tuple(work.id for work in works)
     items = tuple(
-        TheoryFact(FactId(f"T{nth}"), Theory.TASK, words, ticked, named if nth == 1 else ())
+        TheoryFact(FactId(f"T{nth}"), PlanLineKind.TASK, words, ticked, named if nth == 1 else ())
         for nth, words in enumerate(words, 1)
     )
     return Brief(
@@ -53,10 +53,10 @@ def brief(
     )
 
 
-def shown(made: Brief, *pairs: Pair, engine: DraftEngine = DraftEngine.CREW) -> str:
+def shown(made: Brief, *pairs: PlanWorkPair, engine: DraftAuthorKind = DraftAuthorKind.CREW) -> str:
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
-    found = compute_findings(made, pairs, guessed=engine is DraftEngine.TEMPLATE)
+    found = compute_findings(made, pairs, guessed=engine is DraftAuthorKind.TEMPLATE)
     return render_comparison_section(
         made, found, finished, lambda item: f"[{refs[item]}](https://x/1)"
     )
@@ -70,7 +70,7 @@ def rows(text: str) -> list[str]:
 
 
 def test_plan_comparison_is_rendered_in_english() -> None:
-    assert rows(shown(BRIEF, Pair(FactId("T4"), FactId("W7")))) == [
+    assert rows(shown(BRIEF, PlanWorkPair(FactId("T4"), FactId("W7")))) == [
         "“Snapshots of the State Machine” is ticked, but WAZAA#20 is still open.",
         "“Compaction, phase 2” is not ticked, but FLUENCE#10 is closed.",
         "“Group commit”: FLUENCE#12 and FLUENCE#14 are still open; FLUENCE#13 is closed.",
@@ -82,9 +82,9 @@ def test_plan_comparison_is_rendered_in_english() -> None:
 
 
 def test_plan_comparison_is_rendered_in_french() -> None:
-    given_up = Pair(FactId("T8"), FactId("W8"))
+    given_up = PlanWorkPair(FactId("T8"), FactId("W8"))
     french = replace(BRIEF, language=Language.FRENCH)
-    assert rows(shown(french, given_up, engine=DraftEngine.TEMPLATE)) == [
+    assert rows(shown(french, given_up, engine=DraftAuthorKind.TEMPLATE)) == [
         "“Snapshots of the State Machine” est coché, mais WAZAA#20 est encore ouvert.",
         "“Compaction, phase 2” n'est pas coché, mais FLUENCE#10 est fermé.",
         "“Group commit” : FLUENCE#12 et FLUENCE#14 sont encore ouverts ; FLUENCE#13 est fermé.",
@@ -159,7 +159,7 @@ def test_same_issue_number_from_another_repository_stays_in_the_quoted_plan_line
     """The crew found FLUENCE#1 for it; `#1` and SECRET#1 are others."""
     made = replace(brief("Answer RFC #1, SECRET#1"), work=(A,))
 
-    assert rows(shown(made, Pair(FactId("T1"), A.id))) == [
+    assert rows(shown(made, PlanWorkPair(FactId("T1"), A.id))) == [
         "“Answer RFC #1, SECRET#1”: FLUENCE#1 (“Ledger”, found by a model) is still open."
     ]
 
@@ -177,9 +177,13 @@ def test_comparison_section_is_truncated_at_its_size_limit() -> None:
 
 def test_comparison_section_names_its_matching_method_and_counts_omitted_items() -> None:
     assert "by the model `ollama/qwen`" in shown(brief("x"))
-    assert "by comparing words, without a model" in shown(brief("x"), engine=DraftEngine.TEMPLATE)
+    assert "by comparing words, without a model" in shown(
+        brief("x"), engine=DraftAuthorKind.TEMPLATE
+    )
     assert "not compared: 12." in shown(brief("x", omitted=12))
-    assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=DraftEngine.TEMPLATE)
+    assert "sans modèle" in shown(
+        brief("x", language=Language.FRENCH), engine=DraftAuthorKind.TEMPLATE
+    )
 
 
 def test_findings_that_need_attention_are_listed_first() -> None:
@@ -188,7 +192,7 @@ def test_findings_that_need_attention_are_listed_first() -> None:
     places = [
         text.index(f"**{TEXTS[Language.ENGLISH].finding(finding=finding.value)}**")
         for finding in FINDING_ORDER
-        if finding is not Finding.DOUBT  # a model's pairs leave none
+        if finding is not PlanItemVerdict.DOUBT  # a model's pairs leave none
     ]
     assert places == sorted(places)
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from bot.features.folding.replies import ANSWERING_REPLIES, OUTDATED_REPLIES
-from bot.features.folding.write import Minimize
-from bot.github.writes.task import GivenUp, Performed
+from bot.features.folding.write import MinimizeComment
+from bot.github.writes.task import GivenUp, WritePerformed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.action import Reply
@@ -149,7 +149,9 @@ def test_comment_by_a_person_is_never_minimized() -> None:
         stage.world.act(acts.Comment("anna", REPOSITORY_NAME, 29, "Mine"), stage.now).id
     )
 
-    assert stage.do(stage.task(Minimize(stage.item, theirs))).result == Performed(200, already=True)
+    assert stage.do(stage.task(MinimizeComment(stage.item, theirs))).result == WritePerformed(
+        200, already=True
+    )
     assert not stage.world.store.comments[theirs].minimized
 
 
@@ -159,5 +161,5 @@ def test_graphql_error_while_minimizing_a_reply_is_reported_as_failure() -> None
     (reply,) = stage.world.store.comments_on(stage.item)
     stage.world.act(acts.ArchiveRepository("anna", REPOSITORY_NAME), stage.now)
 
-    ended = stage.do(stage.task(Minimize(stage.item, reply.id))).result
+    ended = stage.do(stage.task(MinimizeComment(stage.item, reply.id))).result
     assert ended == GivenUp("GraphQL refused it: FORBIDDEN", uncertain=False, status=403)

@@ -5,11 +5,11 @@ The issue of each pull request depends on the issue of the previous one.
 
 from dataclasses import replace
 
-from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
+from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import RepoName
 from tests.features.claims.group import GroupHarness
@@ -52,7 +52,9 @@ class MergeHarness(AgentHarness):
         self.polls = polls
         course = SimulationSettings(seed=seed)
         if polls:
-            course = replace(course, limits=Limits(polling=PollingSettings()), token="ghp_anna")
+            course = replace(
+                course, limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
+            )
         super().__init__(policy=policy, store=store or build_store(), course=course, **more)
         self.plan = self.open("anna", "WAZAA", "A plan")
         self.issues = []
@@ -95,7 +97,7 @@ class MergeHarness(AgentHarness):
     def list_shown(self, item=None):
         """Return the pull requests that ecos offers to merge for ``item`` or the plan, each with its head and base."""
         listed = self.ask(ListMerge(item or self.plan))
-        return tuple(Shown(row.item, row.head, row.base) for row in listed.pulls)
+        return tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)
 
     def merge(self, item=None, **options):
         """Request the merge of everything that ecos lists for ``item`` or the plan, and let ecos work on it."""

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
+from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 
 
 def request_merge(harness, item):
@@ -10,5 +10,5 @@ def request_merge(harness, item):
     harness.die()
     harness.settle()
     rows = harness.ask(ListMerge(item)).pulls
-    harness.ask(RequestMerge(item, tuple(Shown(row.item, row.head, row.base) for row in rows)))
+    harness.ask(RequestMerge(item, tuple(ShownPull(row.item, row.head, row.base) for row in rows)))
     harness.settle()

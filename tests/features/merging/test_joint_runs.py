@@ -5,7 +5,7 @@ import pytest
 from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.features.runs.service.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
@@ -64,7 +64,7 @@ def test_ci_that_fails_before_the_runner_reports_its_push_starts_no_repair():
     end_build(harness, pull, "failure")
     assert harness.next(2).job is None
 
-    harness.end(dependent, AttemptEnding.CRASHED)
+    harness.end(dependent, AgentAttemptEnding.CRASHED)
     assert harness.job(2).needs_repair == ("checks-failed",)
 
 
@@ -123,7 +123,7 @@ def test_merge_request_stops_a_running_repair_outside_a_joint_run():
     harness.says("anna", pull, "/ecos repair")
     repair = harness.job(lasting=3600)
     request_merge(harness, pull)
-    assert harness.beat(repair).stop is AttemptEnding.STOPPED
+    assert harness.beat(repair).stop is AgentAttemptEnding.STOPPED
 
 
 @pytest.mark.parametrize("together", [False, True])

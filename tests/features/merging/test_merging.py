@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.api.operation import Right, Tool
+from bot.api.operation import CallerRight, Tool
 from bot.config.policy import compute_policy_hash
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
@@ -50,7 +50,7 @@ def test_merging_needs_opt_in_and_is_unavailable_to_agents():
     desk.settle()
     assert "Merging is off" in desk.read_thread()
     assert desk.list_merged() == []
-    assert LIST_OPERATION.right is REQUEST_OPERATION.right is Right.TERMINAL
+    assert LIST_OPERATION.right is REQUEST_OPERATION.right is CallerRight.TERMINAL
     assert not isinstance(REQUEST_OPERATION, Tool)
 
 

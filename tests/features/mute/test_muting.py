@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.mute.facts import ThreadUnmuted
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.record.action import BLOCKED_LABEL, React, Reaction, Refresh
+from bot.record.action import BLOCKED_LABEL, React, Reaction, RefreshItemAspect
 from bot.record.fact import Fact, ReplyWithheld
 from bot.record.payload import Decided
 from bot.vocabulary import HOUR
@@ -57,7 +57,9 @@ def test_rollup_and_label_updates_wait_until_the_thread_is_unmuted(harness: Repl
     harness.run_until_idle()
     (unmuted,) = [decision for decision in decisions(harness) if is_found(ThreadUnmuted, decision)]
     kept = (ROLL_UP_ASPECT, BLOCKED_LABEL)
-    assert {Refresh(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(unmuted.actions)
+    assert {RefreshItemAspect(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(
+        unmuted.actions
+    )
     assert {"comment-edited", "label-added"} <= set(deeds(harness))
     assert " A chore" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert harness.labels("WAZAA#29") == ["blocked"]

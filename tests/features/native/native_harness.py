@@ -7,7 +7,7 @@ from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
-from bot.record.message import WhyShown
+from bot.record.message import LinkOriginsShown
 from bot.vocabulary import Relation
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -76,4 +76,4 @@ def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Lin
 def render_why_for_terminal(harness: ReplicaHarness, where: str) -> str:
     """Return the answer to ``why`` for an issue, as the operator sees it on the terminal."""
     audience = Audience(harness.state, harness.history.get_text, "")
-    return replies.render_reply((WhyShown(harness.id(where)),), audience)
+    return replies.render_reply((LinkOriginsShown(harness.id(where)),), audience)

@@ -6,7 +6,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.dependencies import MOST_PER_RELATION
 from bot.lab.sandbox.changes.sub_issues import MOST_CHILDREN
 from bot.lab.sandbox.model.store import Store
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.link import MirrorEnd
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import HOUR, IssueRef, Relation
@@ -21,7 +21,7 @@ def lived(store: Store) -> ReplicaHarness:
     return harness
 
 
-AT_ONCE = Limits().acting
+AT_ONCE = ReplicaLimits().acting
 """So many look at a parent at the same time, and may see the same free place."""
 
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from bot.features.native import mirror_rules
-from bot.features.native.facts import Mirror, MirrorEnded
+from bot.features.native.facts import MirrorEnded, MirrorLink
 from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status
@@ -55,7 +55,7 @@ def list_mirror_actions(harness: ReplicaHarness) -> list[Link]:
         action.link
         for decision in decided
         for action in decision.actions
-        if isinstance(action, Mirror)
+        if isinstance(action, MirrorLink)
     ]
 
 

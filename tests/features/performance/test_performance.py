@@ -154,7 +154,7 @@ def test_report_ignores_a_superseded_decision(story: Story) -> None:
     stale = replace(
         decided, based_on=tuple(replace(dependency, version=0) for dependency in decided.based_on)
     )
-    entry = replace(lapse.entry, payload=codec.encode(stale, lapse.entry.key).payload)
+    entry = replace(lapse.entry, payload=codec.encode_as_proposal(stale, lapse.entry.key).payload)
 
     for last, lapsed in ((lapse, 1), (replace(lapse, entry=entry), 0)):
         assert (

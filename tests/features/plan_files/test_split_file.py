@@ -16,7 +16,7 @@ from bot.features.plan_files.service.writing import split_file
 from bot.lab.demo.run import demo_run
 from bot.lab.runs.lab import OWNER, USER, shop
 from bot.lab.sandbox import acts
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.snapshots import Actor
 from bot.state.feature_tables import standing_back
 from bot.state.repo_settings import find_master_issues
@@ -160,7 +160,7 @@ async def test_splitting_a_file_needs_write_permission_and_is_unavailable_to_age
 
     with pytest.raises(UserMistake, match="needs write rights"):
         await split_file(None, Actor(7, "tom"), role, 1, "plan.md")
-    agent = Grant("ada", everything=True, agent=True)
+    agent = ApiTokenGrant("ada", everything=True, agent=True)
     assert not any(has_right(agent, operation.right) for operation in (PREVIEW, WRITE))
 
 

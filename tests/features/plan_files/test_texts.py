@@ -11,8 +11,12 @@ from bot.features.plan_files.plan_text import build_plan_text
 from bot.text.escape import format_code_block
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
-from bot.text.plan.source_mark import SourceMark, parse_source_mark, render_source_mark
-from bot.text.relations import build_grammar
+from bot.text.plan.source_mark import (
+    SourceFileMark,
+    parse_source_file_mark,
+    render_source_file_mark,
+)
+from bot.text.relations import build_grammar_settings
 
 PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the balance"
 
@@ -51,10 +55,10 @@ def test_mentions_and_issue_numbers_in_a_plan_file_title_are_neutralized(head):
 @pytest.mark.parametrize("tag", ["<script>", "<pre>", "<![CDATA[", "<style>\n\n<textarea>"])
 def test_unclosed_html_tag_hides_neither_tasks_nor_the_source_marker(tag):
     text = build_plan_text("plan.md", f"{tag} is refused, says @ana.\n\n{PLAN}").text
-    mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(text))
+    mark = SourceFileMark("a" * 20, "b" * 20, fingerprint_lines(text))
 
     assert text.endswith(f"is refused, says `@ana`.\n\n{PLAN}")
-    assert parse_source_mark(f"{text}\n\n{render_source_mark(mark)}") == mark
+    assert parse_source_file_mark(f"{text}\n\n{render_source_file_mark(mark)}") == mark
 
 
 def test_secret_token_in_a_plan_file_does_not_reach_its_issue():
@@ -70,11 +74,11 @@ def test_non_breaking_spaces_and_ansi_colour_codes_in_a_plan_file_are_normalized
 
 
 def test_source_marker_is_not_recognized_in_a_code_block_or_copied_file_text():
-    mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(PLAN))
-    line = render_source_mark(mark)
-    assert parse_source_mark(f"Text\r\n\r\n{line}\r\n") == mark
-    assert parse_source_mark(format_code_block(line)) is None
-    assert parse_source_mark(defuse_markdown(f"Text\n\n{line}")) is None
+    mark = SourceFileMark("a" * 20, "b" * 20, fingerprint_lines(PLAN))
+    line = render_source_file_mark(mark)
+    assert parse_source_file_mark(f"Text\r\n\r\n{line}\r\n") == mark
+    assert parse_source_file_mark(format_code_block(line)) is None
+    assert parse_source_file_mark(defuse_markdown(f"Text\n\n{line}")) is None
 
 
 @pytest.mark.parametrize(
@@ -116,7 +120,9 @@ def test_long_plan_file_is_reduced_to_its_outline():
 
 def test_hash_numbers_in_a_plan_file_refer_to_its_tasks_and_define_their_order():
     text = "## Tasks\n\n- [ ] #1 Base\n- [ ] #2 Screen (depends on #1)"
-    found = read_outline(parse_markdown(build_plan_text("plan.md", text).text), build_grammar())
+    found = read_outline(
+        parse_markdown(build_plan_text("plan.md", text).text), build_grammar_settings()
+    )
     assert [(ordering.earlier, ordering.later) for ordering in found.order] == [((0,), (1,))]
 
 

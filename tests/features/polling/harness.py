@@ -9,9 +9,9 @@ from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.store import Store
 from bot.log.history import Change
 from bot.log.memory import MemoryHistory
-from bot.messaging.database import Database
+from bot.messaging.database import LazyDatabase
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record import codec
 from bot.record.import_pages import PageListed
 from bot.record.payload import Received
@@ -60,7 +60,7 @@ class PollingHarness(ReplicaHarness):
         self.die()
         return self.catch_up()
 
-    def restore(self, upto: Index, journal: Database | None) -> "PollingHarness":
+    def restore(self, upto: Index, journal: LazyDatabase | None) -> "PollingHarness":
         """Restart the replica from a backup of the ledger that ends at entry ``upto``, and let it catch up.
 
         ``journal`` becomes the replica's journal of its own writes.
@@ -123,4 +123,4 @@ class PollingHarness(ReplicaHarness):
 
 def _build_polling_course(user: str | None, polling: PollingSettings | None) -> SimulationSettings:
     """Return the harness settings for these polling intervals and the token of ``user``, if any."""
-    return SimulationSettings(limits=Limits(polling=polling), token=user and f"ghp_{user}")
+    return SimulationSettings(limits=ReplicaLimits(polling=polling), token=user and f"ghp_{user}")

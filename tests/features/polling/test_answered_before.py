@@ -9,8 +9,8 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.inputs import correction
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
-from bot.record.fact import OperatorAnswered
-from bot.record.inbound import OperatorSpoke
+from bot.record.fact import TerminalCommandAnswered
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.message import MistakeKind
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
@@ -144,7 +144,7 @@ def test_restore_does_not_reopen_a_proposal_approved_or_rejected_on_the_terminal
     laptop.tell("/ecos split")
     laptop.back_up()
     (draft,) = OPEN_DRAFTS.of(laptop.state)
-    laptop.propose(Received(OperatorSpoke("root", (verdict, draft))), "terminal:1")
+    laptop.propose(Received(TerminalCommandSubmitted("root", (verdict, draft))), "terminal:1")
     before = laptop.catch_up().count_issues(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
@@ -160,7 +160,7 @@ def test_terminal_split_lost_in_a_restore_can_be_repeated_without_duplicate_issu
 
     def type_command(*words):
         cause = f"terminal:{laptop.now}"
-        laptop.propose(Received(OperatorSpoke("root", words)), cause)
+        laptop.propose(Received(TerminalCommandSubmitted("root", words)), cause)
         laptop.catch_up()
         decisions = (payload for payload in laptop.payloads() if isinstance(payload, Decided))
         return next(decision for decision in decisions if decision.cause == cause)
@@ -215,12 +215,12 @@ def test_terminal_approve_asks_for_a_draft_name_if_two_drafts_are_open():
     laptop.rewrite("anna", CHORE, "- [ ] Sweep the floor\n")
     laptop.tell("/ecos split")
     laptop.tell("/ecos split", CHORE)
-    laptop.propose(Received(OperatorSpoke("root", ("approve",))), "terminal:1")
+    laptop.propose(Received(TerminalCommandSubmitted("root", ("approve",))), "terminal:1")
     decisions = (
         payload for payload in laptop.catch_up().payloads() if isinstance(payload, Decided)
     )
     facts = (fact for decision in decisions for fact in decision.facts)
-    (answer,) = (fact for fact in facts if isinstance(fact, OperatorAnswered))
+    (answer,) = (fact for fact in facts if isinstance(fact, TerminalCommandAnswered))
 
     audience = Audience(laptop.state, laptop.history.get_text, "", now=laptop.now)
     (message,) = answer.messages

@@ -7,7 +7,7 @@ import pytest
 from bot.features.awareness.facts import DigestDue
 from bot.features.claims.tools.arguments import Claim
 from bot.github.port import Call, GitHubAnswer
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.payload import Failed, Parked, Received
 from bot.state.feature_tables.claims import CLAIMS
@@ -28,7 +28,7 @@ RARELY = PollingSettings(active=Duration(MINUTE))
 
 class Laptop(AgentHarness):
     def __init__(self) -> None:
-        limits = Limits(polling=RARELY, asleep=Duration(3 * MINUTE))
+        limits = ReplicaLimits(polling=RARELY, asleep=Duration(3 * MINUTE))
         super().__init__(course=SimulationSettings(limits=limits))
 
     def sleep(self, duration: int) -> None:

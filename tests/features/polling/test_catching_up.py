@@ -11,9 +11,9 @@ from bot.features.runs import arguments as runs
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.orchestrator.say.wording import format_minute
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import HOUR, Duration, Instant
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
@@ -35,7 +35,9 @@ class Laptop(RunHarness):
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
         limits = (
-            Limits(polling=PollingSettings(), asleep=Duration(3 * MINUTE)) if polls else Limits()
+            ReplicaLimits(polling=PollingSettings(), asleep=Duration(3 * MINUTE))
+            if polls
+            else ReplicaLimits()
         )
         super().__init__(course=SimulationSettings(limits=limits, token=token), store=store)
 
@@ -110,7 +112,7 @@ def test_runner_may_not_push_after_a_sleep_until_the_plan_is_polled_again():
 
     assert "not read again" in laptop.check_before_push(job).stale
     answer = laptop.wait(10_000).check_before_push(job)
-    assert (answer.stale, answer.stop) == ("", AttemptEnding.STOPPED)
+    assert (answer.stale, answer.stop) == ("", AgentAttemptEnding.STOPPED)
 
 
 def test_heartbeat_of_an_older_runner_version_waits_until_its_issue_is_polled_again():
@@ -121,7 +123,7 @@ def test_heartbeat_of_an_older_runner_version_waits_until_its_issue_is_polled_ag
 
     answer = laptop.ask(runs.Beat(PROFILE, job.token, 1))
 
-    assert (answer.stale, answer.stop) == ("", AttemptEnding.STOPPED)
+    assert (answer.stale, answer.stop) == ("", AgentAttemptEnding.STOPPED)
 
 
 def test_sleep_is_detected_when_only_the_machine_clock_has_jumped():

@@ -13,8 +13,8 @@ import pytest
 from immutables import Map
 from structlog.testing import capture_logs
 
-from bot.app import Adapters
-from bot.cli.output.redaction import Redaction, list_secret_settings
+from bot.app import ReplicaAdapters
+from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
 from bot.dashboard.service import derive_cookie_key
@@ -127,7 +127,7 @@ async def until(done: Callable[[], object]) -> None:
 async def test_client_picks_up_a_renewed_token_and_redacts_both_old_and_new_token(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ahead, hidden, who = [0], Redaction(()), Call(None, "GET", "/user")
+    ahead, hidden, who = [0], SecretRedactor(()), Call(None, "GET", "/user")
     monkeypatch.setattr("bot.config.user_token.wall_clock", lambda: wall_clock() + ahead[0])
     async with laptop_in(tmp_path) as laptop:
         auth = build_user_auth("github.example", {}, hidden.add)
@@ -149,7 +149,7 @@ async def test_client_picks_up_a_renewed_token_and_redacts_both_old_and_new_toke
 
 
 def test_token_from_the_environment_is_redacted_even_in_the_old_hex_format() -> None:
-    hidden = Redaction(list_secret_settings({"GH_TOKEN": FIRST, "GITHUB_TOKEN": SECOND}))
+    hidden = SecretRedactor(list_secret_settings({"GH_TOKEN": FIRST, "GITHUB_TOKEN": SECOND}))
 
     assert hidden(f"{FIRST} {SECOND}") == "(removed) (removed)"
 
@@ -171,7 +171,7 @@ async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(
     def now() -> Instant:
         return Instant(wall_clock() + slept[0])
 
-    clocks = Adapters(
+    clocks = ReplicaAdapters(
         now, steady=lambda: monotonic_clock_ms() + slept[0] * (system == "it runs on")
     )
     async with laptop_in(tmp_path) as laptop:

@@ -14,8 +14,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.orchestrator.decide import late_lookups
 from bot.record.action import Reply
-from bot.record.inbound import OperatorSpoke
-from bot.record.payload import ParkedChoice, Received, Unparked
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.payload import Received, UnparkChoice, Unparked
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.vocabulary import DAY, FOREVER, HOUR, Language
@@ -222,7 +222,7 @@ def test_late_unlink_keeps_a_link_that_a_later_issue_edit_states(laptop):
 @long
 def test_late_track_command_is_overruled_by_a_newer_untrack_that_ran_first(laptop):
     laptop.leave().write(CHORE, "/ecos track")
-    laptop.propose(Received(OperatorSpoke("root", ("untrack", CHORE))), "terminal:1")
+    laptop.propose(Received(TerminalCommandSubmitted("root", ("untrack", CHORE))), "terminal:1")
     laptop.come_back()
 
     assert laptop.list_roll_up_texts(CHORE) == []
@@ -312,7 +312,7 @@ def test_a_late_command_that_was_parked_runs_when_it_is_retried():
         laptop.catch_up()
     (cause,) = laptop.state.waiting
 
-    laptop.propose(Unparked(cause, ParkedChoice.RETRY, "anna"), cause)
+    laptop.propose(Unparked(cause, UnparkChoice.RETRY, "anna"), cause)
     laptop.wait(POLL_ROUND_MS)
     assert BLOCKED in laptop.links()
 

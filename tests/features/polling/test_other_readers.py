@@ -15,7 +15,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
 from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.replica_lifecycle import Running, run_replica
 from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
@@ -34,7 +34,9 @@ pytestmark = pytest.mark.anyio
 API = RepoName("octo", "api")
 SOON = Duration(200)
 QUICK = replace(
-    LONG_TIMEOUTS, polling=PollingSettings(active=SOON, quiet=SOON), loop=Limits(roll_up_gap=SOON)
+    LONG_TIMEOUTS,
+    polling=PollingSettings(active=SOON, quiet=SOON),
+    loop=ReplicaLimits(roll_up_gap=SOON),
 )
 STORY = """
 name: own

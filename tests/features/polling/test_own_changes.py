@@ -3,7 +3,7 @@
 from bot.features.merging.arguments import RequestMerge
 from bot.features.polling.schedule import PollSchedule
 from bot.features.runs import arguments as runs
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import HOUR, Instant
 from tests.features.merging.desk import FIRST, MergeHarness
 from tests.features.runs.run_harness import start_polling
@@ -23,9 +23,9 @@ def test_pull_request_reported_by_a_runner_is_fetched_before_the_next_poll(monke
     harness.act(harness.build_open_pull_act(job))
     pull = harness.id("WAZAA#60")
     head = harness.world.store.issues[pull].branch.head
-    delivered = runs.Delivered(branch="ecos/work", commit=head)
+    delivered = runs.PushedWork(branch="ecos/work", commit=head)
 
-    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     harness.wait(5_000)
     assert harness.state.heads.get(pull) == head
 

@@ -21,9 +21,9 @@ from bot.lab.sandbox.faults import (
     TimeoutAfter,
     TimeoutBefore,
 )
-from bot.messaging.database import Database
-from bot.orchestrator.runtime.limits import Limits
-from bot.record.inbound import OperatorSpoke
+from bot.messaging.database import LazyDatabase
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
@@ -73,7 +73,7 @@ def test_own_issue_events_are_recognized_when_the_local_clock_is_an_hour_off(ahe
     harness = PollingAgentHarness()
     harness.ahead = ahead
     words = ("link", "WAZAA#31", "depends", "on", "FLUENCE#20")
-    harness.catch_up().propose(Received(OperatorSpoke("me", words)), "terminal")
+    harness.catch_up().propose(Received(TerminalCommandSubmitted("me", words)), "terminal")
     harness.catch_up().catch_up()
     assert harness.labels(CHORE) == ["blocked"]
     github = harness.replica._ports.github
@@ -208,7 +208,7 @@ def test_token_owner_can_edit_a_proposal_and_approve_it_with_a_thumbs_up() -> No
     harness = PollingHarness("anna")
     harness.rewrite("anna", PLAN, PLAN_TEXT)
     harness.say("anna", PLAN, DOCS)
-    harness.catch_up().catch_up().wait(4 * Limits().thumbs)
+    harness.catch_up().catch_up().wait(4 * ReplicaLimits().thumbs)
     (proposal,) = [
         comment for comment in harness.own_comments(PLAN) if "/ecos approve" in comment.body
     ]
@@ -310,7 +310,7 @@ def test_after_a_backup_is_restored_nothing_is_written_twice(journal: str) -> No
     harness = PollingHarness("anna")
     upto, kept = harness.state.applied, harness.own_writes
     assert kept is not None
-    as_old = Database(None, SCHEMA)
+    as_old = LazyDatabase(None, SCHEMA)
     as_old.execute("INSERT INTO secret VALUES (?)", *kept.execute("SELECT key FROM secret")[0])
     as_old.execute("INSERT INTO users VALUES (?, ?)", *kept.execute("SELECT * FROM users")[0])
     harness.say("tom", CHORE, WORK)

@@ -14,7 +14,7 @@ from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
@@ -232,7 +232,7 @@ def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(
         chosen,
         store=replace(store, user_tokens=store.user_tokens.update(tokens)),
         course=SimulationSettings(
-            limits=Limits(polling=PollingSettings()), token=user and f"ghp_{user}"
+            limits=ReplicaLimits(polling=PollingSettings()), token=user and f"ghp_{user}"
         ),
     )
     harness.run(harness.request(OPERATOR_GRANT, runs.Enroll("coder")))

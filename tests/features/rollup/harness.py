@@ -4,7 +4,7 @@ from bot.features.rollup.layout import render_roll_up
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.fold import facts
 from bot.state.model import State
 from bot.vocabulary import (
@@ -58,7 +58,7 @@ class RollUpScene:
         return id_
 
     def link(self, source: IssueId, relation: Relation, target: IssueId, at: int = DAY) -> None:
-        self.tell(LinkDeclared(Link(source, relation, target), None, ANNA, Instant(at)))
+        self.tell(LinkAddedByCommand(Link(source, relation, target), None, ANNA, Instant(at)))
 
     def shown(self) -> str:
         """Render the roll-up of ``PLAN``."""

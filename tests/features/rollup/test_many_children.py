@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from bot.features.native.facts import Mirror
+from bot.features.native.facts import MirrorLink
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.record import codec
-from bot.record.action import Action, Refresh
+from bot.record.action import Action, RefreshItemAspect
 from bot.record.fact import ItemObserved
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.payload import Decided
 from bot.vocabulary import (
     IssueId,
@@ -42,7 +42,7 @@ def hub(children: int, relation: Relation) -> Decider:
             child, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, ANNA, START, START
         )
         decider.record_decision(
-            ItemObserved(seen), LinkDeclared(Link(child, relation, PLAN), None, by)
+            ItemObserved(seen), LinkAddedByCommand(Link(child, relation, PLAN), None, by)
         )
     return decider
 
@@ -71,7 +71,7 @@ def test_adding_a_child_issue_costs_the_same_with_20_or_1000_children(relation: 
     many, found = one_more(hub(MANY, relation), relation)
 
     assert found == wanted, "and the others hear nothing of it"
-    assert Refresh(PLAN, ROLL_UP_ASPECT) in found
+    assert RefreshItemAspect(PLAN, ROLL_UP_ASPECT) in found
     link = Link(IssueId(WAZAA.id, 7), relation, PLAN)
-    assert (Mirror(link) in found) is (relation is not Relation.USES)
+    assert (MirrorLink(link) in found) is (relation is not Relation.USES)
     assert many <= few * 1.1

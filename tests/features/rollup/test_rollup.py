@@ -18,12 +18,12 @@ from bot.github.writes.marker import (
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
-from bot.record.fact import EvidenceStated
+from bot.record.fact import LinkEvidenceStated
 from bot.record.link import Evidence, Link, Origin
-from bot.record.message import GraphShown, StatusShown, WhyShown
+from bot.record.message import GraphShown, LinkOriginsShown, StatusShown
 from bot.record.payload import PolicyAdopted
 from bot.record.text import Span
 from bot.text.markdown.reader import parse_markdown
@@ -246,7 +246,7 @@ def test_edit_that_restates_a_link_does_not_reset_its_blocked_since_date() -> No
     link = Link(child, Relation.DEPENDS_ON, play.item(2, at=Instant(DAY)))
     for text, at in (("a", 2 * DAY), ("b", 7 * DAY)):
         words = Evidence(link, Span(TextId(text), 0, 4))
-        play.tell(EvidenceStated(Origin(child), TextId(text), ANNA, Instant(at), (words,)))
+        play.tell(LinkEvidenceStated(Origin(child), TextId(text), ANNA, Instant(at), (words,)))
 
     assert "| 1970-01-03 |" in play.shown()
 
@@ -403,7 +403,7 @@ def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown()
 
 
 def test_each_change_causes_a_rollup_write_when_debouncing_is_disabled() -> None:
-    harness = ReplicaHarness(SimulationSettings(limits=Limits(roll_up_gap=Duration(0))))
+    harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(roll_up_gap=Duration(0))))
     harness.run_until_idle()
     for nth in range(10):
         harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29")
@@ -428,7 +428,7 @@ def test_long_status_reply_is_truncated_with_a_count_in_comments_but_not_in_the_
     thread = Audience(play.state, play.titles.get, "https://github.com", REPO)
     terminal = Audience(play.state, play.titles.get, "https://github.com")
 
-    for message in (StatusShown(PLAN), WhyShown(PLAN)):
+    for message in (StatusShown(PLAN), LinkOriginsShown(PLAN)):
         text = replies.render_reply((message,), thread)
         assert text.count("\n- includes ") == 50
         assert text.endswith("\n- … and 350 more.")
@@ -441,7 +441,7 @@ def test_answers_that_do_not_fit_into_a_comment_are_counted(
     play = build_scene_with_plan()
     play.link(play.item(2), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
-    said = (StatusShown(PLAN), WhyShown(PLAN), GraphShown(PLAN))
+    said = (StatusShown(PLAN), LinkOriginsShown(PLAN), GraphShown(PLAN))
     monkeypatch.setattr(replies, "MAX_COMMENT_CHARS", 450)
 
     text = replies.render_reply(said, audience)

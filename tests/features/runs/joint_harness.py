@@ -7,10 +7,10 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import PREVIEW
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
-from bot.record.clients import AttemptEnding
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
+from bot.record.clients import AgentAttemptEnding
 from bot.work.ranking import find_open_items, group_by_status
-from bot.work.status import Work, build_work_for_readers
+from bot.work.status import WorkModel, build_work_for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import RunHarness
 from tests.replica.harness import build_seeded_store, parse_issue_name
@@ -38,7 +38,7 @@ class JointHarness(RunHarness):
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
             more["store"] = replace(store, user_tokens=store.user_tokens.update(tokens))
             more["course"] = SimulationSettings(
-                limits=Limits(polling=PollingSettings()), token="ghp_anna"
+                limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
             )
         super().__init__(**more)
         self.ask(runs.Together(self.plan))
@@ -89,7 +89,7 @@ class JointHarness(RunHarness):
                 acts.OpenPull("anna", repo, "Plan", "\n\n".join(lines), number, files, head=head)
             )
         if reports:
-            delivered = runs.Delivered(
+            delivered = runs.PushedWork(
                 branch=job.joint.branch,
                 commit=f"{self.commits:040x}",
                 summary="Done.",
@@ -97,7 +97,7 @@ class JointHarness(RunHarness):
             )
             self.end(
                 job,
-                AttemptEnding.PULL_REQUEST,
+                AgentAttemptEnding.PULL_REQUEST,
                 pull_request=parse_issue_name(pull).number,
                 delivered=delivered,
             )
@@ -112,8 +112,8 @@ class JointHarness(RunHarness):
     def check_board(self):
         """Assert that each incrementally updated board equals one that is computed from scratch."""
         for sees, board in self.claims.backlog._boards.items():
-            board.advance_to(self.state, self.now)
-            work = Work(self.state, sees.__contains__, self.now)
+            board.update_to_state(self.state, self.now)
+            work = WorkModel(self.state, sees.__contains__, self.now)
             assert board.get_items_by_status() == group_by_status(find_open_items(work), work)
 
     def preview(self, **more):

@@ -6,8 +6,8 @@ from typing import Any
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
-from bot.record.clients import AttemptEnding
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
+from bot.record.clients import AgentAttemptEnding
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -26,7 +26,7 @@ class RunHarness(AgentHarness):
         super().__init__(**more)
         self.plan = self.open("anna", "WAZAA", "A plan")
         self.issues = [self.part() for _ in range(parts)]
-        self.issue, self.limits = self.issues[0], runs.Limits(slots=4)
+        self.issue, self.limits = self.issues[0], runs.ProfileLimits(slots=4)
         self.ask(runs.Enroll(PROFILE))
         self.settle()
 
@@ -40,7 +40,7 @@ class RunHarness(AgentHarness):
 
     def limit(self, **limits: Any) -> None:
         """Set limits for the profile, as the operator."""
-        self.ask(runs.Set(PROFILE, runs.Limits(**limits)))
+        self.ask(runs.Set(PROFILE, runs.ProfileLimits(**limits)))
 
     def build_next_request(self, slot: int = 1, **more: Any) -> runs.Next:
         """Build the request with which ``slot`` asks for its next job."""
@@ -56,38 +56,38 @@ class RunHarness(AgentHarness):
         result: runs.NextResult = self.ask(self.build_next_request(slot, **more))
         return result
 
-    def job(self, slot: int = 1, **more: Any) -> runs.Job:
+    def job(self, slot: int = 1, **more: Any) -> runs.RunnerJob:
         """Ask for the next job of ``slot``, assert that there is one, and return it."""
         result = self.next(slot, **more)
         assert result.job, result.message
         return result.job
 
     def beat(
-        self, job: runs.Job, seconds: float = 1, dollars: float | None = None
+        self, job: runs.RunnerJob, seconds: float = 1, dollars: float | None = None
     ) -> runs.BeatResult:
         """Send a heartbeat for ``job``, with the time and the money that its attempt has used."""
         result: runs.BeatResult = self.ask(runs.Beat(PROFILE, job.token, seconds, dollars))
         return result
 
-    def end(self, job: runs.Job, ending: AttemptEnding, **more: Any) -> runs.EndResult:
+    def end(self, job: runs.RunnerJob, ending: AgentAttemptEnding, **more: Any) -> runs.EndResult:
         """Report that the attempt of ``job`` has ended."""
         result: runs.EndResult = self.ask(runs.End(PROFILE, job.token, ending, **more))
         return result
 
-    def build_open_pull_act(self, job: runs.Job, number: int = NUMBER) -> acts.OpenPull:
+    def build_open_pull_act(self, job: runs.RunnerJob, number: int = NUMBER) -> acts.OpenPull:
         """Build the act that opens the pull request of ``job``, without performing it."""
         opening = acts.OpenPull("anna", WAZAA, "Fix", f"Closes #{job.number}", number)
         return replace(opening, files={"a.py": str(number)}, head=f"ecos/{job.number}-a-part")
 
-    def deliver(self, job: runs.Job, number: int = NUMBER) -> None:
+    def deliver(self, job: runs.RunnerJob, number: int = NUMBER) -> None:
         """End the attempt of ``job`` with a pull request. ecos learns about the pull request only after that end."""
-        self.end(job, AttemptEnding.PULL_REQUEST, pull_request=number)
+        self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=number)
         self.act(self.build_open_pull_act(job, number))
         self.settle()
 
-    def listing(self) -> runs.Listing:
+    def listing(self) -> runs.RunListing:
         """Return the list of all runs and profiles."""
-        result: runs.Listing = self.ask(runs.List())
+        result: runs.RunListing = self.ask(runs.List())
         return result
 
 
@@ -101,5 +101,5 @@ def start_polling(parts: int = 1, token: str | None = "ghp_anna", **more: Any) -
     store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
-    course = SimulationSettings(limits=Limits(polling=PollingSettings()), token=token)
+    course = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token=token)
     return _PollingHarness(parts, course=course, store=store, **more)

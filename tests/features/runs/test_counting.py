@@ -6,7 +6,7 @@ from bot.features.claims.repairs.counting import MAX_COUNT_RESETS
 from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.holds_harness import render_brief_lines
@@ -39,7 +39,7 @@ class Repairs(RunHarness):
         """Deliver the next repair. Returns whether one started."""
         if (job := self.next().job) is None:
             return False
-        self.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER, **ending)
+        self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, **ending)
         if pushes:
             self.push()
         return True
@@ -88,7 +88,7 @@ def test_conflict_repair_counts_as_successful_even_if_its_push_fails_ci(run):
     job = run.job()
     run.push()
     run.report("failure")
-    run.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+    run.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     assert not run.job().is_last
 
 
@@ -162,7 +162,7 @@ def test_repair_command_resumes_a_run_that_was_stopped_or_waits_for_an_answer(ru
         run.says("anna", PULL, "/ecos stop")
     else:
         run.call(PROFILE, Ask(run.issue, "Which one?", job.token))
-    run.end(job, AttemptEnding.STOPPED)
+    run.end(job, AgentAttemptEnding.STOPPED)
     assert run.next().job is None
     run.says("anna", PULL, "/ecos repair take the second")
     assert run.repair()

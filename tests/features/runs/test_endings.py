@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
 long = pytest.mark.long
@@ -18,18 +18,18 @@ def test_refused_changes_use_up_attempts_and_the_last_attempt_is_flagged() -> No
     for is_last in (False, False, True):
         job = harness.job()
         assert job.is_last == is_last
-        assert harness.end(job, AttemptEnding.REFUSED).asked == is_last
+        assert harness.end(job, AgentAttemptEnding.REFUSED).asked == is_last
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (AttemptEnding.TESTS_FAILED, "refused")
+    assert (row.ending, row.exact_ending) == (AgentAttemptEnding.TESTS_FAILED, "refused")
 
 
 def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=5)
-    harness.end(harness.job(), AttemptEnding.SIGNING, seconds=1, dollars=2)
+    harness.end(harness.job(), AgentAttemptEnding.SIGNING, seconds=1, dollars=2)
     assert "could not be signed" in harness.next().message
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (AttemptEnding.PUSH_FAILED, "signing")
+    assert (row.ending, row.exact_ending) == (AgentAttemptEnding.PUSH_FAILED, "signing")
 
     harness.ask(runs.Set(PROFILE, paused=False))
     assert harness.job().dollars_left == 3
@@ -44,13 +44,13 @@ def request_repair(harness: RunHarness, cause: str) -> None:
     harness.settle()
 
 
-def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True) -> runs.Job:
+def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True) -> runs.RunnerJob:
     job = harness.job(lasting=3_600)
     harness.wait(5_000)
     harness.act(acts.Push("anna", WAZAA, NUMBER))
     if seen_first:
         harness.settle()
-    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
     return job
 
 
@@ -85,13 +85,13 @@ def test_run_waits_for_a_person_after_two_unfinished_repairs() -> None:
 def test_late_seen_push_of_an_unfinished_repair_does_not_resolve_the_change_request() -> None:
     harness = RunHarness()
     request_repair(harness, "changes-requested")
-    harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
+    harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     second = harness.job()
     harness.wait(
         5_000
     )  # GitHub's clock is ahead, or the pull request changed again before the poll
     harness.does(acts.Push, "anna", PULL)
-    harness.end(second, AttemptEnding.STOPPED)
+    harness.end(second, AgentAttemptEnding.STOPPED)
     assert harness.job().needs_repair == ("changes-requested",)
 
 
@@ -118,7 +118,7 @@ def test_runner_recognizes_and_repairs_its_second_pull_request_after_a_merge_or_
     harness.act(replace(harness.build_open_pull_act(job, NUMBER + 1), head=branch))
     harness.settle()
     assert harness.beat(job).stop is None
-    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
 
     harness.says("anna", f"WAZAA#{NUMBER + 1}", "/ecos repair")
     repair = harness.job()

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.faults_harness import report_base
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness, start_polling
@@ -16,14 +16,14 @@ def count_attempts(harness):
 def test_agent_outage_refunds_attempts_but_keeps_their_cost():
     harness = RunHarness()
     first = harness.job()
-    harness.end(first, AttemptEnding.CRASHED, seconds=60, dollars=1)
+    harness.end(first, AgentAttemptEnding.CRASHED, seconds=60, dollars=1)
     second = harness.job()
     tokens = (first.token, first.token, second.token)
-    harness.end(second, AttemptEnding.AGENT_FAILED, seconds=60, dollars=1, give_back=tokens)
+    harness.end(second, AgentAttemptEnding.AGENT_FAILED, seconds=60, dollars=1, give_back=tokens)
 
     (row,) = harness.listing().runs
     assert (row.attempts, row.seconds, row.dollars) == (0, 120, 2)
-    assert (row.ending, row.exact_ending) == (AttemptEnding.CRASHED, "agent-failed")
+    assert (row.ending, row.exact_ending) == (AgentAttemptEnding.CRASHED, "agent-failed")
     assert harness.next().reason == "paused"
     assert harness.listing().profiles[0].paused == "agent-failed"
 
@@ -31,8 +31,8 @@ def test_agent_outage_refunds_attempts_but_keeps_their_cost():
 def test_attempt_whose_changes_were_refused_is_not_refunded_in_an_outage():
     harness = RunHarness()
     first = harness.job()
-    harness.end(first, AttemptEnding.REFUSED)
-    harness.end(harness.job(), AttemptEnding.AGENT_FAILED, give_back=(first.token,))
+    harness.end(first, AgentAttemptEnding.REFUSED)
+    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED, give_back=(first.token,))
     assert count_attempts(harness) == [1]
 
 
@@ -42,19 +42,19 @@ def test_pushed_repair_is_refunded_in_an_outage_only_if_its_agent_did_not_finish
     harness.deliver(harness.job())
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     first = harness.job()
-    harness.end(first, AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
+    harness.end(first, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
-    harness.end(harness.job(), AttemptEnding.AGENT_FAILED, give_back=(first.token,))
+    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED, give_back=(first.token,))
     assert harness.listing().runs[0].turns == turns
 
 
 def test_profile_is_paused_after_the_agent_fails_on_two_different_issues():
     harness = RunHarness(3)
     first = harness.job()
-    harness.end(first, AttemptEnding.AGENT_FAILED)
+    harness.end(first, AgentAttemptEnding.AGENT_FAILED)
     second = harness.job()
     assert second.item != first.item
-    harness.end(second, AttemptEnding.AGENT_FAILED)
+    harness.end(second, AgentAttemptEnding.AGENT_FAILED)
     assert "fails even on a trivial task" in harness.next().message
 
     harness.wait(MINUTE)
@@ -65,7 +65,7 @@ def test_profile_is_paused_after_the_agent_fails_on_two_different_issues():
     assert harness.listing().profiles[0].paused is None
 
 
-@pytest.mark.parametrize("ending", [AttemptEnding.AGENT_FAILED, AttemptEnding.SIGN_IN])
+@pytest.mark.parametrize("ending", [AgentAttemptEnding.AGENT_FAILED, AgentAttemptEnding.SIGN_IN])
 def test_failing_agent_profile_is_retried_with_exponential_backoff(ending):
     harness = RunHarness()
     minutes = []
@@ -80,14 +80,14 @@ def test_failing_agent_profile_is_retried_with_exponential_backoff(ending):
 def test_retries_during_an_agent_outage_respect_the_daily_attempt_limit():
     harness = RunHarness()
     harness.limit(daily_attempts=1)
-    harness.end(harness.job(), AttemptEnding.AGENT_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED)
     harness.wait(2 * MINUTE)
     assert harness.next().reason == "daily_attempts"
 
 
 def test_failing_base_branch_blocks_jobs_in_its_repository_until_a_pass_is_reported():
     harness = RunHarness(2)
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     assert not harness.next().waiting[0].is_due
     harness.wait(MINUTE)
     answer = harness.next()
@@ -103,7 +103,7 @@ def test_failing_base_branch_blocks_jobs_in_its_repository_until_a_pass_is_repor
 
 def test_person_can_start_one_issue_on_a_failing_base():
     harness = RunHarness(2)
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     job = harness.job(plan=None, issue=harness.issues[1])
     assert (job.item, job.despite_base) == (f"gerivdb/{harness.issues[1]}", True)
     assert harness.next(2, plan=None, issue=harness.issues[1]).job is None
@@ -114,12 +114,12 @@ def test_person_can_start_one_issue_on_a_failing_base():
 def test_requested_repair_starts_once_on_a_failing_base():
     harness = RunHarness(2)
     harness.deliver(harness.job())
-    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     harness.wait(1_000)
     repair = harness.job()
     assert repair.pull_request == NUMBER
-    harness.end(repair, AttemptEnding.BASE_FAILED)
+    harness.end(repair, AgentAttemptEnding.BASE_FAILED)
     assert harness.next().job is None
 
 

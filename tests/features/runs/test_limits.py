@@ -8,7 +8,7 @@ from bot.errors import UserMistake
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.messaging.events.formats import format_timestamp
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.runs.run_harness import NUMBER, PROFILE, RunHarness
@@ -24,8 +24,8 @@ def test_parallel_attempts_share_the_daily_budget_and_deleting_an_issue_refunds_
     jobs = [result.job for result in results if result.job]
     assert sorted(job.dollars_left or 0 for job in jobs) == [2, 4, 4]
     for job in jobs:
-        assert harness.beat(job, 5, job.dollars_left).stop is AttemptEnding.LIMIT
-        harness.end(job, AttemptEnding.LIMIT)
+        assert harness.beat(job, 5, job.dollars_left).stop is AgentAttemptEnding.LIMIT
+        harness.end(job, AgentAttemptEnding.LIMIT)
     harness.does(acts.DeleteIssue, "anna", harness.issue)
     harness.die()
     assert harness.next().reason == "daily_dollars"
@@ -57,7 +57,7 @@ def test_concurrent_job_requests_do_not_exceed_any_profile_limit(
 def test_open_pull_request_limit_blocks_new_jobs_until_a_merge() -> None:
     harness = RunHarness(2)
     harness.limit(open_pull_requests=1)
-    harness.end(job := harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+    harness.end(job := harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     assert harness.next().job is None
     harness.act(harness.build_open_pull_act(job))
     harness.settle()
@@ -72,8 +72,8 @@ def test_lowering_the_time_limit_stops_a_running_agent() -> None:
     assert harness.beat(job, 90).stop is None
     harness.limit(minutes=1, slots=2)
     beat = harness.beat(job, 91)
-    assert (beat.stop, beat.slots) == (AttemptEnding.LIMIT, 2)
-    assert harness.end(job, AttemptEnding.LIMIT, seconds=91).asked
+    assert (beat.stop, beat.slots) == (AgentAttemptEnding.LIMIT, 2)
+    assert harness.end(job, AgentAttemptEnding.LIMIT, seconds=91).asked
 
 
 def test_agent_killed_before_reporting_its_cost_is_charged_its_full_budget() -> None:
@@ -85,17 +85,17 @@ def test_agent_killed_before_reporting_its_cost_is_charged_its_full_budget() -> 
 
     resumed = harness.job()
     assert resumed.dollars is None
-    harness.end(resumed, AttemptEnding.CRASHED)
+    harness.end(resumed, AgentAttemptEnding.CRASHED)
     assert (harness.listing().runs[0].dollars, harness.listing().runs[0].needs) == (3, "dollars")
 
 
 def test_sign_in_and_quota_errors_pause_the_profile_and_use_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=1)
-    harness.end(harness.job(), AttemptEnding.QUOTA, seconds=1)
+    harness.end(harness.job(), AgentAttemptEnding.QUOTA, seconds=1)
     assert "quota" in harness.next().message
     harness.wait(30 * MINUTE)
-    harness.end(harness.job(), AttemptEnding.SIGN_IN, seconds=1)
+    harness.end(harness.job(), AgentAttemptEnding.SIGN_IN, seconds=1)
     assert "not signed in" in harness.next().message
 
     harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, paused=False)))
@@ -105,32 +105,36 @@ def test_sign_in_and_quota_errors_pause_the_profile_and_use_no_attempt() -> None
 def test_machine_failures_put_only_that_runner_into_exponential_backoff() -> None:
     harness = RunHarness(2)
     for minutes in (1, 2, 4, 8):
-        assert not harness.end(harness.job(), AttemptEnding.CLONE_FAILED).asked
+        assert not harness.end(harness.job(), AgentAttemptEnding.CLONE_FAILED).asked
         harness.wait(minutes * MINUTE - 5_000)
         idle, retry = harness.next(), format_timestamp(Instant(harness.now + 5_000))[:16]
         assert idle.reason == "backoff"
         assert f"just failed (next try at {retry}" in idle.message
         harness.wait(5_000)
-    harness.end(harness.job(), AttemptEnding.NO_PROGRAM)
+    harness.end(harness.job(), AgentAttemptEnding.NO_PROGRAM)
     assert harness.next().reason == "backoff"
     assert harness.job(runner="desktop")
 
 
 def test_agent_can_only_lower_limits_and_stored_limits_override_the_profile_file() -> None:
     harness = RunHarness()
-    harness.ask(runs.Set(PROFILE, runs.Limits(minutes=10), paused=True))
+    harness.ask(runs.Set(PROFILE, runs.ProfileLimits(minutes=10), paused=True))
     for lifting in (
-        runs.Set(PROFILE, runs.Limits(minutes=11)),
+        runs.Set(PROFILE, runs.ProfileLimits(minutes=11)),
         runs.Set(PROFILE, unset=("minutes",)),
         runs.Set(PROFILE, paused=False),
     ):
         with pytest.raises(UserMistake, match="can only lower"):
             harness.run(harness.request(build_grant(PROFILE), lifting))
-    harness.run(harness.request(build_grant("ada"), runs.Set(PROFILE, runs.Limits(minutes=1))))
-    harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, runs.Limits(minutes=5))))
+    harness.run(
+        harness.request(build_grant("ada"), runs.Set(PROFILE, runs.ProfileLimits(minutes=1)))
+    )
+    harness.run(
+        harness.request(build_grant(PROFILE), runs.Set(PROFILE, runs.ProfileLimits(minutes=5)))
+    )
     harness.ask(runs.Set(PROFILE, paused=False))
 
-    assert harness.job(limits=runs.Limits(minutes=500)).seconds_left == 300
+    assert harness.job(limits=runs.ProfileLimits(minutes=500)).seconds_left == 300
 
 
 @long
@@ -139,13 +143,13 @@ def test_random_starts_ends_and_crashes_never_exceed_a_limit(seed: int) -> None:
     """Each agent uses a random part of what it is allowed. The test keeps its own books."""
     harness, dice = RunHarness(6), Random(seed)
     harness.limit(attempts=2, dollars=3, daily_dollars=11, slots_per_repository=3)
-    jobs, spent = dict[int, runs.Job](), dict[str, list[float]]()
+    jobs, spent = dict[int, runs.RunnerJob](), dict[str, list[float]]()
     for _ in range(40):
         if job := jobs.pop(slot := dice.randint(1, 4), None):
             cost = round((job.dollars_left or 0) * dice.choice((0.2, 0.5, 1)), 6)
             known = dice.random() < 0.7
             spent.setdefault(job.item, []).append(cost if known else job.dollars_left or 0)
-            harness.end(job, AttemptEnding.CRASHED, seconds=1, dollars=cost if known else None)
+            harness.end(job, AgentAttemptEnding.CRASHED, seconds=1, dollars=cost if known else None)
         elif job := harness.next(slot, lasting=3_600).job:
             jobs[slot] = job
         if dice.random() < 0.1:
@@ -160,13 +164,13 @@ def test_random_starts_ends_and_crashes_never_exceed_a_limit(seed: int) -> None:
 
 def test_attempt_keeps_the_limits_from_the_profile_file_of_its_own_runner() -> None:
     harness = RunHarness(2)
-    job = harness.job(limits=runs.Limits(dollars=2, attempts=1))
-    other = harness.job(runner="desktop", limits=runs.Limits(minutes=1))
+    job = harness.job(limits=runs.ProfileLimits(dollars=2, attempts=1))
+    other = harness.job(runner="desktop", limits=runs.ProfileLimits(minutes=1))
 
     beat = harness.beat(job, 90, 1)
     assert (beat.stop, beat.dollars_left) == (None, 1)
-    assert harness.end(job, AttemptEnding.CRASHED).asked
-    assert not harness.end(other, AttemptEnding.CRASHED).asked
+    assert harness.end(job, AgentAttemptEnding.CRASHED).asked
+    assert not harness.end(other, AgentAttemptEnding.CRASHED).asked
 
 
 def test_adding_slots_does_not_reduce_the_budget_of_a_running_agent() -> None:
@@ -184,7 +188,7 @@ def test_no_attempt_starts_when_only_seconds_of_a_time_limit_remain() -> None:
     harness = RunHarness(2)
     harness.limit(minutes=10, daily_minutes=20)
     for _ in range(2):
-        assert harness.end(harness.job(), AttemptEnding.LIMIT, seconds=598).asked
+        assert harness.end(harness.job(), AgentAttemptEnding.LIMIT, seconds=598).asked
     harness.part()
     harness.settle()
     assert harness.next().reason == "daily_minutes"
@@ -194,13 +198,13 @@ def test_no_attempt_starts_when_only_seconds_of_a_time_limit_remain() -> None:
 def test_an_issue_that_always_fails_on_a_machine_does_not_hold_up_its_repository() -> None:
     harness, taken = RunHarness(2), []
     for ending in (
-        AttemptEnding.PUSH_FAILED,
-        AttemptEnding.PUSH_FAILED,
-        AttemptEnding.ASKED,
-        AttemptEnding.PUSH_FAILED,
+        AgentAttemptEnding.PUSH_FAILED,
+        AgentAttemptEnding.PUSH_FAILED,
+        AgentAttemptEnding.ASKED,
+        AgentAttemptEnding.PUSH_FAILED,
     ):
         taken.append((job := harness.job()).item.removeprefix("gerivdb/"))
-        if ending is AttemptEnding.ASKED:
+        if ending is AgentAttemptEnding.ASKED:
             harness.says("anna", taken[-1], "/ecos stop")
         harness.end(job, ending)
         harness.wait(3 * MINUTE)

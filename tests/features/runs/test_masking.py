@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.claims.tools import arguments as tools
 from bot.features.runs import arguments as runs
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.text.secrets import SecretScanner
 from tests.features.runs.run_harness import CHORE, PROFILE, RunHarness
@@ -27,7 +27,7 @@ def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted
         "block": tools.Block(job.item, CHORE, note=TEXT),
         "discovered": tools.Discovered(TEXT, TEXT),
     }[tool]
-    grant = Grant(PROFILE, agent=True, instance="laptop-1", only=harness.id(harness.issue))
+    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=harness.id(harness.issue))
 
     assert harness.run(harness.request(grant, call))["ok"]
 

@@ -7,7 +7,7 @@ from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
@@ -30,7 +30,7 @@ def test_unreported_cost_is_charged_at_the_original_budget_after_the_limit_was_l
     assert harness.beat(job).dollars_left == 2
     assert harness.job(2).dollars_left == 1
 
-    harness.end(job, AttemptEnding.CRASHED, dollars=reported)
+    harness.end(job, AgentAttemptEnding.CRASHED, dollars=reported)
     assert get_charged_dollars(harness) == (cost, cost)
 
 
@@ -45,11 +45,14 @@ def test_cost_reported_after_an_attempt_timed_out_is_charged_once(
     harness.beat(job := harness.job(), 10, before)
     harness.wait(15 * MINUTE)
     for _ in range(2):
-        harness.end(job, AttemptEnding.STOPPED, seconds=20, dollars=late)
+        harness.end(job, AgentAttemptEnding.STOPPED, seconds=20, dollars=late)
         assert get_charged_dollars(harness) == (cost, cost)
 
     listing = harness.listing()
-    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (AttemptEnding.VANISHED, 1)
+    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (
+        AgentAttemptEnding.VANISHED,
+        1,
+    )
     again = harness.next().job
     assert (again.dollars_left if again else 0) == max(0, 4 - cost)
 
@@ -59,7 +62,7 @@ def test_late_cost_below_the_estimate_is_not_refunded_to_a_later_day() -> None:
     harness.limit(dollars=4)
     harness.beat(job := harness.job(), 10)
     harness.wait(DAY)
-    harness.end(job, AttemptEnding.STOPPED, dollars=1)
+    harness.end(job, AgentAttemptEnding.STOPPED, dollars=1)
     assert get_charged_dollars(harness) == (1, 0)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from bot.cli.admin.footprint import Footprint
+from bot.cli.admin.footprint import CreatedObjectTracker
 from bot.cli.agents.performance import _render_report
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.why import _explain_item
@@ -19,7 +19,7 @@ from bot.features.performance.samples import SampleCollector
 from bot.features.runs import arguments as runs
 from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.holds_harness import render_brief_lines
@@ -38,7 +38,9 @@ def list_write_kinds(harness: RunHarness, since: int) -> list[str]:
     return [deed.kind for deed in [*harness.iter_app_writes()][since:]]
 
 
-def send_heartbeats(harness: RunHarness, minutes: int, *jobs: runs.Job, alive: bool = True) -> None:
+def send_heartbeats(
+    harness: RunHarness, minutes: int, *jobs: runs.RunnerJob, alive: bool = True
+) -> None:
     for minute in range(1, minutes + 1):
         harness.wait(MINUTE)
         for job in jobs:
@@ -55,7 +57,7 @@ def compute_runner_metrics(harness: RunHarness, since: int = 0) -> MetricValues:
 
 def test_run_comment_says_when_the_agent_opened_a_pull_request_but_did_not_finish():
     harness = RunHarness()
-    harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
+    harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     harness.wait(10 * MINUTE)
     (text,) = read_run_comments(harness)
     assert "| pull request opened, but the agent did not finish |" in text
@@ -91,7 +93,7 @@ def test_long_agent_run_in_a_plan_makes_at_most_eight_github_writes() -> None:
     harness.does(acts.CloseIssue, "anna", harness.issue)
     before = len([*harness.iter_app_writes()])
     send_heartbeats(harness, 10, job := harness.job())
-    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     body = f"Closes #{job.number}\nDepends-On: gerivdb/{harness.issue}"
     harness.act(replace(harness.build_open_pull_act(job), body=body))
     harness.wait(10 * MINUTE)
@@ -111,8 +113,8 @@ def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out(
     assert "An agent works on this issue" in running
     assert "| running |" in running
 
-    harness.end(job, AttemptEnding.TESTS_FAILED)
-    harness.end(harness.job(), AttemptEnding.CRASHED)
+    harness.end(job, AgentAttemptEnding.TESTS_FAILED)
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
     harness.die()
     harness.settle()
 
@@ -130,13 +132,13 @@ def test_run_comment_is_posted_only_after_adoption_and_removed_when_adoption_end
     harness = RunHarness(
         policy=replace(build_test_policy(adopted=[], language="fr"), agents=AGENTS)
     )
-    harness.end(harness.job(), AttemptEnding.NO_CHANGE)
+    harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE)
     harness.settle()
     assert read_run_comments(harness) == []
 
     harness.says("gerivdb", "WAZAA#29", "/ecos adopt")
     assert "| aucune modification |" in read_run_comments(harness)[0]
-    things = Footprint().list_objects(harness.history, harness.state)
+    things = CreatedObjectTracker().list_objects(harness.history, harness.state)
     assert [thing.kind for thing in things if thing.item == harness.id(harness.issue)].count(
         "run comment"
     ) == 1
@@ -149,7 +151,7 @@ def test_run_comment_is_posted_only_after_adoption_and_removed_when_adoption_end
 @long
 def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
     harness = RunHarness()
-    harness.end(harness.job(), AttemptEnding.CRASHED)
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
     harness.settle()
     before, to = harness.id(harness.issue), parse_issue_name("FLUENCE#1").repo
     harness.does(acts.TransferIssue, "anna", harness.issue, to)
@@ -163,13 +165,13 @@ def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
 @pytest.mark.parametrize(
     ("ending", "said"),
     [
-        (AttemptEnding.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
-        (AttemptEnding.SIGNING, "could not be signed. Unlock your signing key"),
-        (AttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
+        (AgentAttemptEnding.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
+        (AgentAttemptEnding.SIGNING, "could not be signed. Unlock your signing key"),
+        (AgentAttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
     ],
 )
 def test_brief_reports_a_runner_failure_until_the_next_job_starts(
-    ending: AttemptEnding, said: str
+    ending: AgentAttemptEnding, said: str
 ) -> None:
     harness = RunHarness()
     harness.end(harness.job(), ending)
@@ -188,7 +190,7 @@ def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(
     harness = RunHarness()
     for minutes in (5, 3):
         send_heartbeats(harness, minutes, job := harness.job())
-        harness.end(job, AttemptEnding.CRASHED)
+        harness.end(job, AgentAttemptEnding.CRASHED)
     _explain_item(
         harness.id(harness.issue), harness.issue, LedgerView(harness.history, harness.state)
     )
@@ -201,7 +203,7 @@ def test_silent_agent_counts_as_zero_slot_utilization() -> None:
     harness = RunHarness()
     send_heartbeats(harness, 10, job := harness.job(), alive=False)
     assert compute_runner_metrics(harness)["utilization"] == 0
-    harness.end(job, AttemptEnding.SILENT)
+    harness.end(job, AgentAttemptEnding.SILENT)
     assert compute_runner_metrics(harness)["utilization"] == 0
 
 
@@ -236,7 +238,7 @@ def test_idle_slot_lowers_utilization_only_while_an_issue_is_ready_for_it(
         harness.part(**other)
     harness.open("anna", "WAZAA", "Of no plan")
     send_heartbeats(harness, 30, job)
-    harness.end(job, AttemptEnding.CRASHED)
+    harness.end(job, AgentAttemptEnding.CRASHED)
     assert compute_runner_metrics(harness)["utilization"] == pytest.approx(share, abs=0.02)
 
 
@@ -244,9 +246,9 @@ def test_idle_slot_lowers_utilization_only_while_an_issue_is_ready_for_it(
 def test_short_gap_between_attempts_lowers_utilization_but_a_day_long_gap_does_not() -> None:
     harness = RunHarness()
     for gap, ending in (
-        (4 * MINUTE, AttemptEnding.CRASHED),
-        (DAY, AttemptEnding.CRASHED),
-        (0, AttemptEnding.CRASHED),
+        (4 * MINUTE, AgentAttemptEnding.CRASHED),
+        (DAY, AgentAttemptEnding.CRASHED),
+        (0, AgentAttemptEnding.CRASHED),
     ):
         start, job = harness.now, harness.job()
         send_heartbeats(harness, 4, job)
@@ -262,7 +264,7 @@ def test_short_gap_between_attempts_lowers_utilization_but_a_day_long_gap_does_n
 def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> None:
     harness = RunHarness(2)
     first, second = harness.job(1), harness.job(2)
-    harness.end(first, AttemptEnding.CRASHED, dollars=1)
+    harness.end(first, AgentAttemptEnding.CRASHED, dollars=1)
     harness.beat(again := harness.job(1), 1, 2)
     harness.deliver(again)
     harness.beat(second, 1, 4)
@@ -289,5 +291,5 @@ def test_cost_reported_late_is_included_in_the_runner_metrics() -> None:
     harness = RunHarness()
     harness.beat(job := harness.job(), 10, 1)
     harness.wait(15 * MINUTE)
-    harness.end(job, AttemptEnding.STOPPED, dollars=3)
+    harness.end(job, AgentAttemptEnding.STOPPED, dollars=3)
     assert compute_runner_metrics(harness)["cost"] == 3

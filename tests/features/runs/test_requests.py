@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from bot.api.operation import Right
+from bot.api.operation import CallerRight
 from bot.errors import UserMistake
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import INSPECT, PREVIEW, REQUEST
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.record.clients import AttemptEnding
-from bot.record.policy import Profile
+from bot.record.clients import AgentAttemptEnding
+from bot.record.policy import WorkerSkillProfile
 from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.runs.requests_harness import LABEL, STRICT
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
@@ -42,7 +42,7 @@ def test_issue_requested_by_the_operator_runs_without_the_required_label():
 
 def test_issue_named_by_an_agent_still_needs_the_required_label():
     harness = RunHarness(policy=STRICT)
-    assert INSPECT.right is REQUEST.right is Right.TERMINAL
+    assert INSPECT.right is REQUEST.right is CallerRight.TERMINAL
     assert start(harness, "ada", plan=None, issue=harness.issue) is None
     assert "without the label" in preview(harness, "ada", issue=harness.issue).message
 
@@ -53,8 +53,8 @@ def test_removing_the_label_cancels_the_operators_run_request():
     harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
     job = harness.job()
     harness.does(acts.RemoveLabel, "anna", harness.issue, LABEL)
-    assert harness.beat(job).stop is AttemptEnding.STOPPED
-    harness.end(job, AttemptEnding.STOPPED)
+    assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
+    harness.end(job, AgentAttemptEnding.STOPPED)
     assert harness.next().job is None
 
 
@@ -91,7 +91,9 @@ def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approva
 
 
 def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
-    harness = RunHarness(policy=replace(STRICT, profiles=(Profile("bob", (("rust", 5),)),)))
+    harness = RunHarness(
+        policy=replace(STRICT, profiles=(WorkerSkillProfile("bob", (("rust", 5),)),))
+    )
     harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
 
     def starts(who="terminal", **more):
@@ -99,7 +101,7 @@ def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
         job = start(harness, who, **more)
         assert found == [bool(job)] * 2
         if job and who == "terminal":
-            harness.end(job, AttemptEnding.STOPPED)
+            harness.end(job, AgentAttemptEnding.STOPPED)
         return bool(job)
 
     harness.does(acts.AddLabel, "anna", harness.issue, "skill:docs")

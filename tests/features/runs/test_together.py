@@ -12,9 +12,9 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.facts import StartCalled
 from bot.features.runs.joint_rules import map_issues_waiting_for_next_round
 from bot.lab.sandbox import acts
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import (
@@ -132,7 +132,7 @@ def test_failed_issue_blocks_only_its_dependents():
     crew, second, _ = start_chain()
     crew.limit(attempts=1)
     crew.join(crew.job())
-    assert crew.end(crew.job(), AttemptEnding.TESTS_FAILED).asked
+    assert crew.end(crew.job(), AgentAttemptEnding.TESTS_FAILED).asked
     other = crew.add(WEB, crew.issue)
     crew.settle()
     assert crew.id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
@@ -173,7 +173,9 @@ def test_log_rejects_a_run_start_that_would_create_a_pull_request_cycle():
     crew, _, third = join_chain()
     back = crew.id(crew.add(API, third))
     crew.settle()
-    call = StartCalled(back, Holder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest")
+    call = StartCalled(
+        back, ClaimHolder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest"
+    )
     crew.run(
         crew.log_calls.submit_and_await_decision(
             replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),))
@@ -194,7 +196,7 @@ def test_blocked_label_is_removed_and_restored_as_the_joint_run_progresses():
     assert list_labelled() == [second, third]
     job = crew.job()
     assert list_labelled() == [third]
-    crew.end(job, AttemptEnding.TESTS_FAILED)
+    crew.end(job, AgentAttemptEnding.TESTS_FAILED)
     assert list_labelled() == [second, third]
     crew.join(crew.job())
     crew.join(crew.job())
@@ -217,7 +219,7 @@ def test_repair_command_adds_a_commit_and_retests_dependent_issues(polls):
 
     retest = crew.job()
     assert (get_short_item_name(retest), retest.needs_repair) == (third, ("dependency-changed",))
-    crew.end(retest, AttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
+    crew.end(retest, AgentAttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert AGENT_RUNS.of(crew.state)[crew.id(third)].used.turns == 0
     assert crew.next().job is None
@@ -272,7 +274,7 @@ def test_push_to_a_dependency_during_the_dependents_first_attempt_triggers_a_ret
         dependent,
         ("dependency-changed",),
     )
-    crew.end(retest, AttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
+    crew.end(retest, AgentAttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert crew.next().job is None
 
@@ -283,7 +285,7 @@ def test_repeated_test_failures_after_a_dependency_change_ask_a_person_for_help(
     crew.join(crew.job())
     for _ in range(10):
         crew.settle()
-        if crew.end(crew.job(), AttemptEnding.TESTS_FAILED).asked:
+        if crew.end(crew.job(), AgentAttemptEnding.TESTS_FAILED).asked:
             break
     assert find_open_question(crew.id(third), crew.state)
 
@@ -433,9 +435,9 @@ def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(
         slot = dice.randint(1, 3)
         if job := running.pop(slot, None):
             if job.turn:
-                crew.end(job, AttemptEnding.PULL_REQUEST, pull_request=job.pull_request)
+                crew.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=job.pull_request)
             elif dice.random() < 0.2:
-                crew.end(job, AttemptEnding.TESTS_FAILED)
+                crew.end(job, AgentAttemptEnding.TESTS_FAILED)
             else:
                 joined[get_short_item_name(job)] = crew.join(job)
         elif job := crew.next(slot, plan=crew.plan).job:

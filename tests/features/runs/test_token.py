@@ -13,7 +13,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import END, ENROLL, NEXT
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.operations import OPERATIONS
-from bot.record.clients import AttemptEnding, Grant
+from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.features.claims.harness import build_grant
 from tests.features.runs.run_harness import PROFILE, RunHarness
@@ -49,7 +49,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
 
         await wait_until_bot_idle(life, replica)
         await runner(ENROLL, runs.Enroll("coder"))
-        asked = runs.Next("coder", "laptop", limits=runs.Limits(slots=2))
+        asked = runs.Next("coder", "laptop", limits=runs.ProfileLimits(slots=2))
         lost, job = [(await runner(NEXT, asked)).job for _ in range(2)]
         other = (await runner(NEXT, runs.Next("coder", "desktop"))).job
         token, item = job.issue_token, job.item
@@ -72,7 +72,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
             ("runs.end", {"profile": "coder", "token": job.token, "ending": "quota"}),
         ):
             assert "for one issue" in (await call(token, method, **params))["error"]["message"]
-        agent = await replica.bot.messaging.tokens.add(Grant("coder", agent=True))
+        agent = await replica.bot.messaging.tokens.add(ApiTokenGrant("coder", agent=True))
         assert "result" in await call(agent, "work.context", item=item)
         for caller, method in product((agent, token), ("merge.list", "merge.request")):
             assert (
@@ -93,7 +93,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
 
         assert (await call(token, "work.ask", item=item, question="Which?"))["result"]["ok"]
         assert "has ended" in str(await call(token, "work.context", item=item))
-        await runner(END, runs.End("coder", job.token, AttemptEnding.NO_CHANGE))
+        await runner(END, runs.End("coder", job.token, AgentAttemptEnding.NO_CHANGE))
         assert "wrong or revoked" in str(await call(token, "work.context", item=item))
     assert token.encode() not in stored(tmp_path)
 
@@ -102,6 +102,6 @@ def test_agent_cannot_end_the_attempt_of_another_profile() -> None:
     harness = RunHarness()
     job = harness.job()
     harness.run(
-        harness.request(build_grant("ada"), runs.End(PROFILE, job.token, AttemptEnding.QUOTA))
+        harness.request(build_grant("ada"), runs.End(PROFILE, job.token, AgentAttemptEnding.QUOTA))
     )
     assert harness.beat(job).stop is None

@@ -14,9 +14,9 @@ from pycrdt import Array, Map
 from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES
 from bot.errors import UserMistake
 from bot.features.sessions.yjs import authorship
-from bot.features.sessions.yjs.document import Document
-from bot.features.sessions.yjs.edit import Edit, Eraser, unpack_edit
-from bot.features.sessions.yjs.update import Insertion, Update, decode_update, encode_update
+from bot.features.sessions.yjs.document import SessionDocument
+from bot.features.sessions.yjs.edit import AcceptedEdit, EditContentEraser, unpack_edit
+from bot.features.sessions.yjs.update import YjsInsertion, YjsUpdate, decode_update, encode_update
 from tests.features.sessions.writers import (
     NOW,
     Writer,
@@ -28,7 +28,7 @@ from tests.features.sessions.writers import (
 
 def converges(seed: int) -> None:
     """Three writers move among three replicas, which get some updates of the others, late and twice."""
-    dice, replicas, updates = Random(seed), [Document() for _ in range(3)], list[bytes]()
+    dice, replicas, updates = Random(seed), [SessionDocument() for _ in range(3)], list[bytes]()
     writers = [Writer(name, dice.getrandbits(31)) for name in ("ada", "bob", "cy")]
     for _ in range(40):
         writer, replica = dice.choice(writers), dice.choice(replicas)
@@ -59,7 +59,7 @@ def converges(seed: int) -> None:
 
 
 def nobody_forges(seed: int) -> None:
-    dice, document, ada = Random(seed), Document(), Writer("ada", 1)
+    dice, document, ada = Random(seed), SessionDocument(), Writer("ada", 1)
     for nth in range(12):
         ada.edit(dice)
         ada.note("hers")
@@ -79,10 +79,10 @@ def nobody_forges(seed: int) -> None:
             case 4:
                 eve.pad.insert(0, "mine")
             case _:
-                over = Insertion(eve.client, 0, 1, "x", left=(1, document.clocks[1] - 1))
+                over = YjsInsertion(eve.client, 0, 1, "x", left=(1, document.clocks[1] - 1))
                 with suppress(UserMistake):
                     checked = authorship.check_update(
-                        Update((over,)), document, "eve", {eve.client}, NOW
+                        YjsUpdate((over,)), document, "eve", {eve.client}, NOW
                     )
                     document.add_update(encode_update(checked.accepted))
         clock = document.clocks[1]
@@ -94,7 +94,7 @@ def nobody_forges(seed: int) -> None:
 
 def erasing_keeps_the_rest(seed: int) -> None:
     """Bob is offline meanwhile, and has the words."""
-    dice, old, ada, bob = Random(seed), Document(), Writer("ada", 1), Writer("bob", 2)
+    dice, old, ada, bob = Random(seed), SessionDocument(), Writer("ada", 1), Writer("bob", 2)
     for _ in range(10):
         ada.edit(dice)
     ada.note("secret")
@@ -102,12 +102,14 @@ def erasing_keeps_the_rest(seed: int) -> None:
     updates = ada.send(old)
     bob.load(old)
     bob.pad += "B"
-    erase = Eraser(
+    erase = EditContentEraser(
         old.build_erasures([note for note in old.notes if note.text == "secret"], pad=True)
     )
     ada.pad += "A"
-    updates += ada.send(Document())  # to a replica that was cut off
-    updates = [unpack_edit(erase(Edit(NOW, "ada", update).to_bytes())).update for update in updates]
+    updates += ada.send(SessionDocument())  # to a replica that was cut off
+    updates = [
+        unpack_edit(erase(AcceptedEdit(NOW, "ada", update).to_bytes())).update for update in updates
+    ]
     updates += bob.send(new := merge_into_new_document(dice.sample(updates, len(updates))))
     bob.load(new)
     assert b"secret" not in b"".join((*updates, bob.doc.get_update()))
@@ -120,7 +122,10 @@ def damaged_updates_do_no_harm(seed: int) -> None:
     for _ in range(12):
         ada.edit(dice)
     for _ in range(30):
-        data, document = bytearray(encode_update(decode_update(ada.doc.get_update()))), Document()
+        data, document = (
+            bytearray(encode_update(decode_update(ada.doc.get_update()))),
+            SessionDocument(),
+        )
         data[dice.randrange(len(data))] = dice.choice((dice.randrange(256), dice.randrange(12)))
         with suppress(UserMistake):
             document.add_update(
@@ -159,11 +164,11 @@ def plant(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str) ->
     [
         (
             converges,
-            Document.add_update,
+            SessionDocument.add_update,
             "ready_updates.append(heappop(waiting)[1])",
             "heappop(waiting)",
         ),
-        (converges, Insertion.slice_by_clock, "(self.client, start - 1)", "self.left"),
+        (converges, YjsInsertion.slice_by_clock, "(self.client, start - 1)", "self.left"),
         (converges, authorship.check_update, "tuple(pad_deletions)", "()"),
         (nobody_forges, authorship.check_update, " if insertion.client in own_clients", ""),
         (nobody_forges, authorship.check_update, "tuple(pad_deletions)", "tuple(known_deletions)"),
@@ -172,13 +177,13 @@ def plant(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str) ->
         (nobody_forges, authorship._validate_note, " or (note and note.by != agent_name)", ""),
         (
             erasing_keeps_the_rest,
-            Eraser._erase_from_insertion,
+            EditContentEraser._erase_from_insertion,
             "if is_erased",
             "if is_erased or not insertion.key",
         ),
         (
             erasing_keeps_the_rest,
-            Eraser._erase_from_insertion,
+            EditContentEraser._erase_from_insertion,
             "if is_erased",
             "if is_erased and insertion.key",
         ),
@@ -209,7 +214,7 @@ def test_merge_properties_detect_an_injected_bug_within_ten_seeds(
 def test_invalid_notes_and_unsupported_yjs_content_are_refused(write: Any, said: str) -> None:
     write(ada := Writer("ada", 1))
     with pytest.raises(UserMistake, match=said):
-        ada.check(Document())
+        ada.check(SessionDocument())
 
 
 def test_a_large_update_is_split_for_gossip() -> None:
@@ -217,7 +222,7 @@ def test_a_large_update_is_split_for_gossip() -> None:
     ada.pad += "a" + "😀" * 100_000
     for _ in range(20):
         ada.note("😀" * 4_000)
-    updates = ada.send(Document())
+    updates = ada.send(SessionDocument())
     assert max(map(len, updates)) < MAX_GOSSIP_ITEM_BYTES - 100
     assert (
         merge_into_new_document(updates[::-1]).pad,
@@ -228,12 +233,14 @@ def test_a_large_update_is_split_for_gossip() -> None:
 @pytest.mark.parametrize(
     "update",
     [
-        Update((), ((1, 1, 2),)),
-        Update((), ((1, 4, 5),)),
-        Update((Insertion(2, 0, 1, "x", None, (1, 1), (1, 2)),)),
+        YjsUpdate((), ((1, 1, 2),)),
+        YjsUpdate((), ((1, 4, 5),)),
+        YjsUpdate((YjsInsertion(2, 0, 1, "x", None, (1, 1), (1, 2)),)),
     ],
 )
-def test_an_edit_inside_of_an_emoji_is_refused(update: Update) -> None:
-    document = merge_into_new_document([encode_update(Update((Insertion(1, 0, 6, "a😀😀b"),)))])
+def test_an_edit_inside_of_an_emoji_is_refused(update: YjsUpdate) -> None:
+    document = merge_into_new_document(
+        [encode_update(YjsUpdate((YjsInsertion(1, 0, 6, "a😀😀b"),)))]
+    )
     with pytest.raises(UserMistake, match="whole characters"):
         authorship.check_update(update, document, "bob", {2}, NOW)

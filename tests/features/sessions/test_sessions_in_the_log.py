@@ -12,19 +12,19 @@ from bot.features.sessions.texts import render_refusal
 from bot.features.sessions.tools.arguments import SessionNote
 from bot.frozen import replace
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.payload import Received
-from bot.record.session import Erasure, Note, NoteKind, SessionId, Strategy
+from bot.record.session import Note, NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span, make_salted_text
 from bot.state.feature_tables import sessions
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import (
     SESSIONS,
     LoggedNote,
-    Participant,
     RestoreSource,
-    Session,
     SessionContents,
+    SessionParticipant,
+    SessionRecord,
     load_logged_notes,
 )
 from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
@@ -39,21 +39,23 @@ CHORE, ONE, TWO = "WAZAA#31", SessionId("00000001"), SessionId("00000002")
 class Team(AgentHarness):
     """ada has opened session ``ONE``. Deliveries are not listed, so that months pass quickly."""
 
-    def __init__(self, strategy: Strategy = Strategy.STRONG) -> None:
-        super().__init__(course=SimulationSettings(limits=Limits(reconcile=Duration(999 * DAY))))
+    def __init__(self, strategy: NoteConsistencyStrategy = NoteConsistencyStrategy.STRONG) -> None:
+        super().__init__(
+            course=SimulationSettings(limits=ReplicaLimits(reconcile=Duration(999 * DAY)))
+        )
         self.sends("ada", Verb.OPEN, strategy=strategy)
 
     def sends(self, by: str, verb: Verb, name: SessionId = ONE, **more: Any) -> None:
         text = make_salted_text(more.pop("text", ""), self.salt())
         words = Span(text.id, 0, len(text.content))
-        call = SessionCalled(self.id(CHORE), verb, name, Holder(by), words=words, **more)
+        call = SessionCalled(self.id(CHORE), verb, name, ClaimHolder(by), words=words, **more)
         self.propose(Received(call), f"call:{self.now}", (text,))
         self.settle()
 
-    def session(self, name: SessionId = ONE) -> Session:
+    def session(self, name: SessionId = ONE) -> SessionRecord:
         return SESSIONS.of(self.state)[name]
 
-    def notes(self, session: Session) -> list[str]:
+    def notes(self, session: SessionRecord) -> list[str]:
         return [note.text for note in load_logged_notes(session.logged, self.history.get_text)]
 
     def asks(self, words: str, where: str = CHORE) -> str:
@@ -66,7 +68,7 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
     team.sends("bob", Verb.OPEN, TWO, editors=(7,))
     team.sends("bob", Verb.JOIN, editors=(7, 8))
     team.sends("ada", Verb.JOIN, editors=(8,))
-    again = SessionCalled(team.id(CHORE), Verb.JOIN, ONE, Holder("bob"), editors=(8,))
+    again = SessionCalled(team.id(CHORE), Verb.JOIN, ONE, ClaimHolder("bob"), editors=(8,))
     assert evaluate_session_call(again, team.state, team.now) == ()
     team.sends("bob", Verb.CLOSE)
 
@@ -76,7 +78,7 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
         ("ada", ()),
         ("bob", (7, 8)),
     ]
-    assert team.session().closer == Holder("bob")
+    assert team.session().closer == ClaimHolder("bob")
     events = [
         f"{event.type} {event.data['by']}"
         for event in parse_events(request_events(team))
@@ -91,7 +93,7 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
 
 
 def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures() -> None:
-    team, erasure = Team(), Erasure(7, 0, 3)
+    team, erasure = Team(), YjsRangeErasure(7, 0, 3)
     team.sends("ada", Verb.NOTE, text="early")
     then = Instant(team.now - 1)
     team.sends("bob", Verb.NOTE, text="late", editors=(7,))
@@ -103,7 +105,7 @@ def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures
     assert (team.notes(copy), copy.erasures, copy.strategy) == (
         ["early"],
         (erasure,),
-        Strategy.STRONG,
+        NoteConsistencyStrategy.STRONG,
     )
     assert copy.participants == team.session().participants
     shown = team.asks(f"restore timestamp {datetime.fromtimestamp(then / 1000, UTC).isoformat()}")
@@ -112,7 +114,7 @@ def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures
 
 def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() -> None:
     team, words = Team(), Span(TextId("a"), 0, sessions.MAX_NOTE_CHARACTERS)
-    note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, Holder("bob"), words=words)
+    note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, ClaimHolder("bob"), words=words)
     copy = replace(
         note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=RestoreSource(ONE, team.now)
     )
@@ -125,7 +127,7 @@ def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() ->
         return done.reason if isinstance(done, SessionRefused) else None
 
     logged = (LoggedNote("ada", team.now, NoteKind.NOTE, words),) * sessions.MAX_LOGGED_NOTES
-    crowd = (Participant("ada", team.now),) * sessions.MAX_SESSION_PARTICIPANTS
+    crowd = (SessionParticipant("ada", team.now),) * sessions.MAX_SESSION_PARTICIPANTS
     editors = tuple(range(sessions.MAX_EDITORS_PER_PARTICIPANT + 1))
     assert (
         reason(replace(note, editors=editors[1:]), logged=logged[1:], participants=crowd[1:])
@@ -154,7 +156,7 @@ def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() ->
 
 
 def test_session_show_reply_omits_notes_from_deleted_comments() -> None:
-    team = Team(Strategy.EVENTUAL)
+    team = Team(NoteConsistencyStrategy.EVENTUAL)
     assert team.call("ada", SessionNote(ONE, "by tool\n\n/ecos mute @tom"))["ok"]
     comment = team.say("tom", CHORE, "/ecos session note a password")
     assert "`a password`" in team.asks("show")
@@ -167,7 +169,7 @@ def test_session_show_reply_omits_notes_from_deleted_comments() -> None:
 
 
 def test_session_show_reply_is_truncated_and_reports_missing_content() -> None:
-    team = Team(Strategy.EVENTUAL)
+    team = Team(NoteConsistencyStrategy.EVENTUAL)
     notes = tuple(
         Note(team.now, "", "ada", kind, f"{n}" + "`" * 3_000)
         for n in range(50)
@@ -230,7 +232,7 @@ def test_muted_issue_gets_no_session_expiry_notice() -> None:
 
 
 def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
-    team = Team(Strategy.EVENTUAL)
+    team = Team(NoteConsistencyStrategy.EVENTUAL)
     team.call("ada", SessionNote(ONE, "by tool"))
     team.says("tom", CHORE, "/ecos session note commented")
     team.does(acts.TransferIssue, "anna", CHORE, parse_issue_name("FLUENCE#20").repo)
@@ -241,7 +243,7 @@ def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
 
 
 def test_notes_of_one_comment_keep_their_order() -> None:
-    team, task = Team(Strategy.EVENTUAL), "x" * 99
+    team, task = Team(NoteConsistencyStrategy.EVENTUAL), "x" * 99
     team.says("tom", CHORE, f"/ecos session todo {task}\n/ecos session done {task}")
 
     assert "- done: " in team.asks("show")

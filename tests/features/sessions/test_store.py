@@ -8,8 +8,8 @@ import pytest
 from bot.errors import Outage
 from bot.features.sessions.yjs.service import SessionService
 from bot.features.sessions.yjs.store import EditStore
-from bot.record.session import NoteKind, SessionId, Strategy
-from bot.state.feature_tables.sessions import SESSIONS, Session
+from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId
+from bot.state.feature_tables.sessions import SESSIONS, SessionRecord
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from tests.features.sessions.writers import NOW
@@ -22,7 +22,9 @@ def sessions_of(store: EditStore, applied: int, *, there: bool) -> SessionServic
     state = State()
     state.applied = Index(applied)
     if there:
-        session = Session(IssueId(RepoId(1), 29), Strategy.EVENTUAL, 1, Index(5), NOW)
+        session = SessionRecord(
+            IssueId(RepoId(1), 29), NoteConsistencyStrategy.EVENTUAL, 1, Index(5), NOW
+        )
         SESSIONS.put(state, NAME, session, None)
     return SessionService(store, lambda: state, lambda _: None, lambda: NOW, str(applied))
 

@@ -8,10 +8,10 @@ from typing import Any
 from pycrdt import Doc, Map, Text
 
 from bot.features.sessions.yjs import authorship
-from bot.features.sessions.yjs.document import Document
+from bot.features.sessions.yjs.document import SessionDocument
 from bot.features.sessions.yjs.edit import split_update
 from bot.features.sessions.yjs.ranges import IdRangeSet
-from bot.features.sessions.yjs.update import Update, decode_update, encode_update
+from bot.features.sessions.yjs.update import YjsUpdate, decode_update, encode_update
 from bot.record.session import NoteKind
 from bot.vocabulary import Instant
 
@@ -46,12 +46,12 @@ class Writer:
         else:
             self.pad.insert(start, dice.choice(("a", "été ", "😀", "line\n")))
 
-    def check(self, document: Document) -> authorship.CheckedUpdate:
+    def check(self, document: SessionDocument) -> authorship.CheckedUpdate:
         """Run ecos's authorship check on the writer's whole document, as an update for ``document``."""
         update = decode_update(self.doc.get_update())
         return authorship.check_update(update, document, self.name, {self.client}, NOW)
 
-    def send(self, document: Document) -> list[bytes]:
+    def send(self, document: SessionDocument) -> list[bytes]:
         """Add to ``document`` the writer's changes that pass the authorship check, and return them as encoded
         updates.
         """
@@ -60,7 +60,7 @@ class Writer:
             document.add_update(update)
         return updates
 
-    def load(self, document: Document) -> None:
+    def load(self, document: SessionDocument) -> None:
         """Apply to the writer's own document the changes of ``document`` that it lacks."""
         self.doc.apply_update(document.encode_missing_update(self.doc.get_state()))
 
@@ -76,10 +76,10 @@ def canonicalize_update(data: bytes) -> bytes:
         for insertion in update.insertions
         for clock in range(insertion.clock, insertion.end)
     )
-    return encode_update(Update(tuple(single_insertions), tuple(IdRangeSet(update.deletions))))
+    return encode_update(YjsUpdate(tuple(single_insertions), tuple(IdRangeSet(update.deletions))))
 
 
-def snapshot_document(document: Document) -> tuple[bytes, str, list[Any]]:
+def snapshot_document(document: SessionDocument) -> tuple[bytes, str, list[Any]]:
     """Return a document's canonical encoding, pad and sorted notes, for comparison."""
     return (
         canonicalize_update(document.encode_missing_update(b"\0")),
@@ -88,9 +88,9 @@ def snapshot_document(document: Document) -> tuple[bytes, str, list[Any]]:
     )
 
 
-def merge_into_new_document(updates: list[bytes]) -> Document:
+def merge_into_new_document(updates: list[bytes]) -> SessionDocument:
     """Return a new document to which ``updates`` were added in order."""
-    document = Document()
+    document = SessionDocument()
     for update in updates:
         document.add_update(update)
     return document

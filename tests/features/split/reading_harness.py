@@ -7,8 +7,8 @@ from bot.crews.proposal import Proposal, ProposedIssue
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
-from bot.orchestrator.runtime.limits import Limits
-from bot.record.draft import DraftEngine
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.draft import DraftAuthorKind
 from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_test_policy
@@ -28,7 +28,9 @@ class World(ReplicaHarness):
         permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
         identity = Identity(APP_ID, public_key(), SECRET, permissions | MORE_PERMISSIONS)
         store = seed(parse_story(ECOSYSTEM, "harness"), identity)
-        course = SimulationSettings(crew=self._plan, limits=Limits(model_reads_code=reads_code))
+        course = SimulationSettings(
+            crew=self._plan, limits=ReplicaLimits(model_reads_code=reads_code)
+        )
         super().__init__(course, policy=build_test_policy(**keys), store=store)
 
     async def _plan(self, job):
@@ -37,7 +39,7 @@ class World(ReplicaHarness):
                 question()
             else:
                 self.answers.append(json.loads(await job.ask(question)))
-        return (), Finished((), DraftEngine.CREW, proposal=Proposal(tuple(self.issues), ()))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(tuple(self.issues), ()))
 
     def write(self, repository, files):
         for path, text in files.items():

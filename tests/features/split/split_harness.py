@@ -62,7 +62,7 @@ class SplitHarness(ReplicaHarness):
     def counts(self) -> tuple[int, int]:
         """Return the plan's total number of pieces of work, and how many of them have no issue or pull request."""
         found = compute_progress(self.id(HERE), build_work_for_readers(self.state, None))
-        return found.total, len(found.tasks)
+        return found.total, len(found.tasks_without_issue)
 
 
 def start_with_split_proposal(plan: str = PLAN, rules: Policy = POLICY) -> SplitHarness:

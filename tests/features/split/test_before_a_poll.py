@@ -2,7 +2,7 @@
 
 from bot.features.split import comment
 from bot.lab.sandbox import acts
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from tests.features.polling.harness import PollingHarness
 from tests.features.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
@@ -11,7 +11,7 @@ from tests.features.split.split_harness import HERE, WAZAA, start_with_split_pro
 
 class Laptop(PollingHarness):
     def run(self, *words):
-        self.propose(Received(OperatorSpoke("anna", words)), f"terminal:{self.now}")
+        self.propose(Received(TerminalCommandSubmitted("anna", words)), f"terminal:{self.now}")
         self.wait(1_500)
 
     def proposal(self):

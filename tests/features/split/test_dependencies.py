@@ -8,7 +8,7 @@ from bot.features.split import comment
 from bot.features.split.dependency_check import advise_on_dependencies
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
 from tests.features.split.split_harness import HERE, WAZAA, SplitHarness
@@ -22,7 +22,9 @@ ORDERED = f"## Tasks (in order)\n\n{LINES}"
 
 def plan_existing_issues(plan, *dependencies):
     """With ``dependencies``, a model proposes them."""
-    finished = Finished((), DraftEngine.CREW, proposal=Proposal((), (), dependencies=dependencies))
+    finished = Finished(
+        (), DraftAuthorKind.CREW, proposal=Proposal((), (), dependencies=dependencies)
+    )
     world = (
         SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
         if dependencies

@@ -5,7 +5,7 @@ import pytest
 from bot.crews.port import Finished
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.features.split import comment
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from tests.features.split.changed_plans_harness import PLAN
 from tests.features.split.shapes_of_plans_harness import read_needs
 from tests.features.split.split_harness import HERE, SplitHarness, start_with_split_proposal
@@ -77,7 +77,7 @@ def test_issue_from_a_model_is_unticked_if_its_line_depends_on_a_manual_task():
 
         issues = (propose("N1", prepare), propose("N2", adopt), propose("N3", tidy, "N2"))
         left_out = (LeftOut(release.id, "A release", Verdict.PERSON),)
-        return (), Finished((), DraftEngine.CREW, proposal=Proposal(issues, left_out))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(issues, left_out))
 
     world = SplitHarness(SimulationSettings(crew=answer))
     plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)\n- [ ] T04 Tidy"
@@ -104,7 +104,7 @@ def test_dependency_on_a_manual_task_is_found_when_model_issues_share_or_lack_pl
             propose("N3", "Upgrade", (2,)),
         )
         left_out = (LeftOut(theory[1].id, "A release", Verdict.PERSON),)
-        return (), Finished((), DraftEngine.CREW, proposal=Proposal(issues, left_out))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(issues, left_out))
 
     world = SplitHarness(SimulationSettings(crew=answer))
     plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)"

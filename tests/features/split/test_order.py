@@ -9,8 +9,8 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
 from bot.features.split import comment
 from bot.features.split.inheritance import inherit_needs
-from bot.record.draft import DraftEngine
-from bot.record.inbound import OperatorSpoke
+from bot.record.draft import DraftAuthorKind
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import FactId
@@ -48,7 +48,7 @@ def test_proposed_issue_inherits_the_blockers_of_dropped_issues_and_their_plan_l
     last = replace(FIRST, key="N4", title="Page somebody", needs=("N3",))
     proposal = Proposal((FIRST, mentioning, hiding, last), ())
 
-    world = start_with_crew_answer(Finished((), DraftEngine.CREW, proposal=proposal))
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal))
 
     issues = comment.parse_proposal(world.proposal().body).issues
     assert {issue.key: issue.needs for issue in issues} == {"N1": (), "N4": ("N1", "FLUENCE#20")}
@@ -59,7 +59,7 @@ def test_dependency_on_a_dropped_duplicate_is_redirected_to_the_existing_issue()
     repeating = replace(FIRST, title="Measure the load of agents")
     last = replace(FIRST, key="N2", title="Page somebody", needs=("N1",))
     world = start_with_crew_answer(
-        Finished((), DraftEngine.CREW, proposal=Proposal((repeating, last), ()))
+        Finished((), DraftAuthorKind.CREW, proposal=Proposal((repeating, last), ()))
     )
     existing = world.open("anna", "FLUENCE", repeating.title, "")
 
@@ -90,7 +90,7 @@ def test_terminal_approval_tracks_the_plan_and_does_not_reveal_the_local_usernam
     world.tell("/ecos split", where=plan)
     assert world.id(plan) not in find_master_issues(world.state)
 
-    world.propose(Received(OperatorSpoke("Familyname", ("approve",))), "terminal:1")
+    world.propose(Received(TerminalCommandSubmitted("Familyname", ("approve",))), "terminal:1")
     world.run_until_idle()
 
     assert world.id(plan) in find_master_issues(world.state)

@@ -9,7 +9,7 @@ from bot.cli.plans import draft_progress
 from bot.crews.port import Finished, Step
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import describe_activity
-from bot.record.draft import DraftEngine, ModelUsage
+from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -25,7 +25,7 @@ async def run_slowly(_, job, stepped):
     stepped(Step("planner", "{}", ModelUsage(calls=3)))
     await job.book(ModelUsage(calls=1))
     await asyncio.sleep(600)
-    return Finished((), DraftEngine.TEMPLATE)
+    return Finished((), DraftAuthorKind.TEMPLATE)
 
 
 @pytest.mark.long

@@ -6,14 +6,14 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import FileQuestion, Lookup, Proposal, Question
+from bot.crews.proposal import FileQuestion, LookupKind, LookupQuestion, Proposal
 from bot.crews.split.step_order import dump_prompt_json
 from bot.features.split.lookups import MAX_LOOKUPS
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.record.draft import DraftEngine
-from bot.text.credential_files import may_hold_credentials, redact_file_for_model
+from bot.record.draft import DraftAuthorKind
+from bot.text.credential_files import is_likely_credential_path, redact_file_for_model
 from bot.vocabulary import Duration, RepoName
 from tests.features.split.reading_harness import World, propose
 
@@ -21,11 +21,11 @@ PUBLIC_PLAN, PRIVATE_PLAN = "WAZAA#29", "Vault#7"
 JOINED = [["gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner"]]
 TOKEN = "ghp_" + "a1B2" * 9
 FEES = "def compute_margin(price):\n    return price * 137 // 1000\n"
-COMMENTS = Question(Lookup.COMMENTS, "10000")
+COMMENTS = LookupQuestion(LookupKind.COMMENTS, "10000")
 
 
 def ask_files(lookup, repository, path="", words=""):
-    return Question(lookup, dump_prompt_json(FileQuestion(repository, path, words)))
+    return LookupQuestion(lookup, dump_prompt_json(FileQuestion(repository, path, words)))
 
 
 def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_private_code():
@@ -47,11 +47,14 @@ def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_pri
     paths = ("cards/balance.py", ".env", "cards/client.py", "cards/settings.py", "../Vault/fees.py")
     questions = [
         COMMENTS,
-        ask_files(Lookup.FILES, "WAZAA"),
+        ask_files(LookupKind.FILES, "WAZAA"),
         lambda: world.write("WAZAA", {"cards/balance.py": "card = 'later'"}),
-        ask_files(Lookup.CODE, "WAZAA", words="voucher|CARD"),
-        *(ask_files(Lookup.FILE, "WAZAA", path) for path in paths),
-        *(ask_files(Lookup.FILE, name, "fees.py") for name in ("gerivdb/Vault", "gerivdb/None")),
+        ask_files(LookupKind.CODE, "WAZAA", words="voucher|CARD"),
+        *(ask_files(LookupKind.FILE, "WAZAA", path) for path in paths),
+        *(
+            ask_files(LookupKind.FILE, name, "fees.py")
+            for name in ("gerivdb/Vault", "gerivdb/None")
+        ),
     ]
 
     proposal = world.split(PUBLIC_PLAN, questions)
@@ -77,9 +80,9 @@ def test_planner_finds_no_private_issue_hidden_text_or_unapproved_text_of_an_out
     world.run_until_idle()
     items = (by_member, by_outsider, private, "Nowhere#7")
     questions = [
-        Question(Lookup.REPOSITORIES, ""),
-        Question(Lookup.SEARCH, "gift cards"),
-        *(Question(Lookup.ITEM, f"gerivdb/{item}") for item in items),
+        LookupQuestion(LookupKind.REPOSITORIES, ""),
+        LookupQuestion(LookupKind.SEARCH, "gift cards"),
+        *(LookupQuestion(LookupKind.ITEM, f"gerivdb/{item}") for item in items),
     ]
 
     world.split(PUBLIC_PLAN, questions)
@@ -94,7 +97,7 @@ def test_planner_finds_no_private_issue_hidden_text_or_unapproved_text_of_an_out
 def test_planner_gets_no_answer_to_lookups_beyond_the_limit():
     world = World()
 
-    world.split(PUBLIC_PLAN, [Question(Lookup.SEARCH, "cards")] * (MAX_LOOKUPS + 1))
+    world.split(PUBLIC_PLAN, [LookupQuestion(LookupKind.SEARCH, "cards")] * (MAX_LOOKUPS + 1))
 
     assert ["error" in answer for answer in world.answers[-2:]] == [False, True]
 
@@ -122,7 +125,7 @@ def test_secret_values_are_masked_in_common_source_code_syntaxes(line):
 def test_credential_files_are_withheld_but_similarly_named_source_files_are_not():
     withheld = ("token.json", "api_keys.txt", "auth.json", ".dev.vars", "secrets/db.conf")
     shown = ("src/token.py", "design/tokens.json", "locales/fr/auth.json", "secrets/store.py")
-    assert tuple(filter(may_hold_credentials, (*withheld, *shown))) == withheld
+    assert tuple(filter(is_likely_credential_path, (*withheld, *shown))) == withheld
 
 
 def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_the_setting():
@@ -130,7 +133,7 @@ def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_
     world.write("WAZAA", {"fees.py": FEES})
     world.say("anna", PUBLIC_PLAN, "Decided: postcards.")
 
-    proposal = world.split(PUBLIC_PLAN, [COMMENTS, ask_files(Lookup.FILE, "WAZAA", "fees.py")])
+    proposal = world.split(PUBLIC_PLAN, [COMMENTS, ask_files(LookupKind.FILE, "WAZAA", "fees.py")])
 
     assert world.answers[0]["comments"] == []
     assert list(world.answers[1]) == ["error"]
@@ -140,9 +143,9 @@ def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_
 def test_private_code_never_reaches_a_public_plan_or_issue_even_with_code_sharing():
     world = World(trust=JOINED, share_code=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES, "README.md": "Our margin."})
-    reading = ask_files(Lookup.FILE, "Vault", "pricing/fees.py")
+    reading = ask_files(LookupKind.FILE, "Vault", "pricing/fees.py")
 
-    public = world.split(PUBLIC_PLAN, [reading, Question(Lookup.README, "Vault")])
+    public = world.split(PUBLIC_PLAN, [reading, LookupQuestion(LookupKind.README, "Vault")])
 
     assert [list(answer) for answer in world.answers] == [["error"], ["error"]]
     assert "could not see the code of `Vault`" in public
@@ -171,7 +174,7 @@ def test_private_file_paths_and_code_from_private_comments_reach_no_public_issue
         propose("N3", "WAZAA", "Print a receipt", "It is `price * 137 // 1000`."),
     ]
 
-    proposal = world.split(PRIVATE_PLAN, [COMMENTS, ask_files(Lookup.FILES, "Vault")], issues)
+    proposal = world.split(PRIVATE_PLAN, [COMMENTS, ask_files(LookupKind.FILES, "Vault")], issues)
 
     assert [issue.key for issue in issues if issue.title in proposal] == ["N1"]
 
@@ -180,7 +183,7 @@ def test_private_file_paths_and_code_from_private_comments_reach_no_public_issue
 def test_revising_a_split_cannot_move_private_identifiers_or_paths_to_a_public_issue(body):
     world = World(trust=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES})
-    reading = ask_files(Lookup.FILE, "Vault", "pricing/fees.py")
+    reading = ask_files(LookupKind.FILE, "Vault", "pricing/fees.py")
     world.split(PRIVATE_PLAN, [reading], [propose("N1", "Vault", "Lower the fee", body)])
     world.questions = []
     world.issues = [
@@ -199,7 +202,7 @@ def test_planner_reads_another_private_repository_only_with_the_share_code_setti
     world = World(trust=JOINED, share_code=JOINED if is_shared else [])
     world.write("Vault", {"fees.py": FEES})
 
-    world.split("Inner#3", [ask_files(Lookup.FILE, "Vault", "fees.py")])
+    world.split("Inner#3", [ask_files(LookupKind.FILE, "Vault", "fees.py")])
 
     assert ("compute_margin" in str(world.answers)) is is_shared
 
@@ -210,8 +213,8 @@ def test_code_search_fetches_a_hundred_files_per_request_and_caches_them():
     files = {f"cards/part{number}.py": f"NUMBER = {number}\n" for number in range(250)}
     world.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Parts", files=files))
     world.act(acts.MergePull("anna", RepoName("gerivdb", "WAZAA"), 32))
-    search = ask_files(Lookup.CODE, "WAZAA", words="number 249")
-    other = ask_files(Lookup.CODE, "WAZAA", words="number =")
+    search = ask_files(LookupKind.CODE, "WAZAA", words="number 249")
+    other = ask_files(LookupKind.CODE, "WAZAA", words="number =")
 
     world.split(PUBLIC_PLAN, [search, other])
 
@@ -230,7 +233,7 @@ class RestartedWorld(World):
 
     async def _plan(self, job):
         if job.done:
-            return (), Finished((), DraftEngine.CREW, proposal=Proposal(tuple(self.issues), ()))
+            return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(tuple(self.issues), ()))
         _, finished = await super()._plan(job)
         return (Step("planner", dump_prompt_json(finished.proposal)),), finished
 
@@ -238,7 +241,7 @@ class RestartedWorld(World):
 def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():
     world = RestartedWorld(trust=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES})
-    world.questions = [ask_files(Lookup.FILE, "Vault", "pricing/fees.py")]
+    world.questions = [ask_files(LookupKind.FILE, "Vault", "pricing/fees.py")]
     world.issues = [
         propose("N1", "WAZAA", "Show a price", "Show what a buyer pays."),
         propose("N2", "WAZAA", "Draw a badge", "As in compute_margin."),
@@ -258,5 +261,5 @@ def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():
 
 def test_planner_search_result_echoes_the_query():
     world = World()
-    world.split(PUBLIC_PLAN, [Question(Lookup.SEARCH, "paper vouchers")])
+    world.split(PUBLIC_PLAN, [LookupQuestion(LookupKind.SEARCH, "paper vouchers")])
     assert world.answers[0]["words"] == "paper vouchers"

@@ -12,8 +12,8 @@ from bot.features.split import comment
 from bot.features.split.facts import SPLITS
 from bot.features.split.line_tracking import match_moved_lines
 from bot.lab.sandbox import acts, faults
-from bot.orchestrator.runtime.limits import Limits
-from bot.record.draft import CrewFault, DraftEngine
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL, find_current_approval
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.work.plan import compute_progress
@@ -109,7 +109,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
 def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again() -> None:
     world = start_with_split_proposal("".join(f"- [ ] Task {name}\n" for name in "abcde"))
     world.react("anna", world.proposal().id, "+1")
-    world.wait(2 * Limits().thumbs)
+    world.wait(2 * ReplicaLimits().thumbs)
     world.run_until_idle()
     world.say("rita", "WAZAA#32", "I have a question.")
     world.rewrite("anna", "WAZAA#33", f"{world.text('WAZAA#33')}\nMore.")
@@ -287,7 +287,7 @@ def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -
     assert (work.get_status(first), work.get_status(second)) == (Status.READY, Status.BLOCKED)
     assert find_current_approval(first, laptop.state)
     assert [laptop.state.items[issue].author.bot for issue in (first, second)] == [True, True]
-    assert len(compute_progress(laptop.id(HERE), work).tasks) == 2
+    assert len(compute_progress(laptop.id(HERE), work).tasks_without_issue) == 2
 
     laptop.say("anna", "WAZAA#32", "I take this.")
     say("/ecos undo split")
@@ -363,7 +363,7 @@ def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() 
     marker = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```")
     proposal = Proposal((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
     world = start_with_crew_answer(
-        Finished((), DraftEngine.CREW, proposal=proposal, model="openai/small")
+        Finished((), DraftAuthorKind.CREW, proposal=proposal, model="openai/small")
     )
 
     text = world.list_reply_texts(HERE)[-1]
@@ -382,7 +382,7 @@ def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() 
 @long
 def test_no_issue_is_proposed_for_a_repository_with_issues_disabled():
     here = replace(FIRST, key="N2", title="Page somebody", repository="WAZAA")
-    finished = Finished((), DraftEngine.CREW, proposal=Proposal((FIRST, here), ()))
+    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST, here), ()))
     world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
     store, repo = world.world.store, world.id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
@@ -397,7 +397,7 @@ def test_no_issue_is_proposed_for_a_repository_with_issues_disabled():
 @long
 def test_dependency_stated_in_a_plan_line_is_linked_even_if_the_model_omits_it() -> None:
     proposal = Proposal((replace(FIRST, lines=(FactId("T2"),)),), ())
-    world = start_with_crew_answer(Finished((), DraftEngine.CREW, proposal=proposal))
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal))
     world.tell("/ecos approve")
 
     assert ("FLUENCE#21", "depends-on", "FLUENCE#20") in world.links()
@@ -413,7 +413,9 @@ def test_split_of_an_outsiders_prose_plan_asks_for_text_approval() -> None:
 
 @long
 def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() -> None:
-    world = start_with_crew_answer(Finished((), DraftEngine.CREW, proposal=Proposal((FIRST,), ())))
+    world = start_with_crew_answer(
+        Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), ()))
+    )
 
     world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
 
@@ -426,10 +428,10 @@ def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() 
 @pytest.mark.parametrize(
     ("finished", "why"),
     [
-        (Finished((), DraftEngine.TEMPLATE, fault=CrewFault.LATE), "took too long"),
+        (Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.LATE), "took too long"),
         (
             Finished(
-                (), DraftEngine.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())
+                (), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())
             ),
             "no usable answer",
         ),

@@ -7,9 +7,9 @@ import pytest
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import (
     LeftOut,
-    Lookup,
+    LookupKind,
+    LookupQuestion,
     Proposal,
-    Question,
     Revision,
     Verdict,
     apply_revision,
@@ -20,7 +20,7 @@ from bot.features.split.paths import check_paths
 from bot.features.split.wording import do_titles_differ_in_meaning
 from bot.github.files.tree import FileTree
 from bot.lab.sandbox import acts
-from bot.record.draft import CrewFault, DraftEngine
+from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.vocabulary import RepoName
 from tests.features.split.reading_harness import World as CodeWorld
 from tests.features.split.reading_harness import propose as propose_issue
@@ -47,9 +47,9 @@ def planning(*answers):
         briefs.append(job.brief)
         answer = answers[len(briefs) - 1]
         if isinstance(answer, CrewFault):
-            return (), Finished((), DraftEngine.TEMPLATE, fault=answer)
+            return (), Finished((), DraftAuthorKind.TEMPLATE, fault=answer)
         return (Step("planner", dump_prompt_json(answer)),), Finished(
-            (), DraftEngine.CREW, proposal=answer
+            (), DraftAuthorKind.CREW, proposal=answer
         )
 
     world = SplitHarness(SimulationSettings(crew=crew))
@@ -215,7 +215,7 @@ def test_planner_is_warned_of_missing_paths_once_and_only_if_it_may_read_code(re
     world.write("WAZAA", {"cards/balance.py": "pass"})
     issue = propose_issue("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
     done = LeftOut("Sell gift cards", "It is there.", Verdict.DONE, ("WAZAA:gone.py",))
-    check = Question(Lookup.CHECK, dump_prompt_json(Proposal((issue,), (done,))))
+    check = LookupQuestion(LookupKind.CHECK, dump_prompt_json(Proposal((issue,), (done,))))
 
     text = world.split(HERE, [check, check], [issue])
 

@@ -6,7 +6,7 @@ from itertools import count
 from bot.features.standing_back.facts import TakeOverAsked
 from bot.github.own.journal import SCHEMA
 from bot.log.history import Change
-from bot.messaging.database import Database
+from bot.messaging.database import LazyDatabase
 from bot.record.payload import Received
 from bot.state.feature_tables.standing_back import find_rival, is_standing_back
 from bot.vocabulary import Index
@@ -39,7 +39,7 @@ class Installation(PollingHarness):
         slots = first.history.slots(Index(0), head)
         self.history.write(Change(vote=first.history.get_vote(), slots=slots, commit_to=head))
         if first.own_writes is not None:
-            self.own_writes = Database(None, SCHEMA)
+            self.own_writes = LazyDatabase(None, SCHEMA)
             tables = first.own_writes.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
             for (table,) in tables:
                 for row in first.own_writes.execute(f"SELECT * FROM {table}"):

@@ -9,9 +9,9 @@ from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, PollingSettings
+from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings, ReplicaLimits
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.record.observed import LATE_COMMAND_AGE
 from bot.record.payload import Received
 from bot.state.feature_tables.standing_back import (
@@ -203,7 +203,7 @@ def test_last_of_several_takeovers_decides_the_writer_after_a_restore(copied):
 
 @long
 def test_leader_change_is_not_mistaken_for_a_second_installation():
-    group = GroupHarness(course=SimulationSettings(limits=Limits(polling=PollingSettings())))
+    group = GroupHarness(course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings())))
     for answers in (1, 2, 3):
         group.say("anna", CHORE, "/ecos status")
         group.wait(POLL_ROUND_MS).run_until_idle()
@@ -285,7 +285,7 @@ def test_standby_installation_stops_agents_refuses_work_and_says_why_on_the_dash
     harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
     harness.settle()
 
-    assert harness.beat(job).stop is AttemptEnding.STOPPED
+    assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
     refused = harness.next()
     assert (refused.job, refused.reason) == (None, "stands-back")
     with pytest.raises(UserMistake, match="ecos takeover"):

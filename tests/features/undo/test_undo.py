@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR
 from tests.conftest import LONG
@@ -109,7 +109,7 @@ def test_undo_neither_removes_nor_reveals_a_link_from_a_private_repository() -> 
 def test_undo_from_the_terminal_works_on_the_named_issue_and_fails_when_repeated() -> None:
     harness = stated()
     for cause in ("terminal:1", "terminal:2"):
-        harness.propose(Received(OperatorSpoke("root", ("undo", "from", CHORE))), cause)
+        harness.propose(Received(TerminalCommandSubmitted("root", ("undo", "from", CHORE))), cause)
         harness.run_until_idle()
 
     assert harness.links() == set()

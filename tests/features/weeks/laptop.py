@@ -12,8 +12,8 @@ from bot.github.port import GitHubAnswer
 from bot.lab.sandbox.world import World
 from bot.log.history import Change
 from bot.log.memory import MemoryHistory
-from bot.messaging.database import Database
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.messaging.database import LazyDatabase
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record import codec
 from bot.record.action import Reply, make_action_id
 from bot.record.fact import CommandsHandled
@@ -123,7 +123,7 @@ class Laptop(AgentHarness):
 
     def __init__(self, world, line, seed, now, folder=None):
         self._line, self._edits, self._folder = line, EditStore(None), folder
-        limits = Limits(polling=PollingSettings(), asleep=TOLERANCE_MS)
+        limits = ReplicaLimits(polling=PollingSettings(), asleep=TOLERANCE_MS)
         VirtualReplica.__init__(
             self, world, POLICY, SimulationSettings(seed, limits=limits, token=TOKEN), now
         )
@@ -144,7 +144,7 @@ class Laptop(AgentHarness):
         )
         slots = self.history.slots(Index(0), head)
         history.write(Change(vote=self.history.get_vote(), slots=slots, commit_to=head))
-        journal = Database(None, SCHEMA)
+        journal = LazyDatabase(None, SCHEMA)
         for (table,) in self.own_writes.execute(
             "SELECT name FROM sqlite_master WHERE type = 'table'"
         ):

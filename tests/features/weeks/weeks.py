@@ -6,7 +6,7 @@ from random import Random
 from bot.features.claims.tools.arguments import Next
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant
 from tests.features.standing_back.harness import run_together, take_over
@@ -292,7 +292,7 @@ def replay_on_reference_bot(deeds, end):
 
     Nobody adds reactions, and no webhook is lost.
     """
-    course = SimulationSettings(limits=Limits(reconcile=DAY, thumbs=DAY))
+    course = SimulationSettings(limits=ReplicaLimits(reconcile=DAY, thumbs=DAY))
     twin = ReplicaHarness(course, policy=POLICY, store=make_world().store)
     for deed in deeds:
         _advance_clock(twin, deed.at)

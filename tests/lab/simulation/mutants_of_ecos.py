@@ -18,12 +18,12 @@ from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.github.port import Call
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
-from bot.github.writes.task import Task
+from bot.github.writes.task import WriteTask
 from bot.log.port import Receipt
 from bot.orchestrator.act.action_run import ActionRun
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.rules import command
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.reconcile_worker import ReconcileWorker
 from bot.record.payload import Attempting, Payload
 from bot.state import graph
@@ -58,26 +58,26 @@ def _(patch: Patch) -> None:
 
 @mutant("nobody looks before a create is repeated", range(1, 61), "P3", tune=pausing)
 def _(patch: Patch) -> None:
-    async def look(task: Task) -> Found:
+    async def look(task: WriteTask) -> Found:
         return Found((), Instant(2**53))
 
     patch.setattr(reply, "find_posted_replies", look)
 
 
-async def believes(self: Context) -> None:
+async def believes(self: WorkerContext) -> None:
     """In place of asking the others whether it still leads."""
 
 
 @mutant("acts without asking whether it still leads", range(1, 61), "P4", tune=pausing)
 def _(patch: Patch) -> None:
-    patch.setattr(Context, "_find_write_objection", believes)
+    patch.setattr(WorkerContext, "_find_write_objection", believes)
 
 
 @mutant("a stale leader acts", range(1, 101), "P3", "P4", tune=pausing)
 def _(patch: Patch) -> None:
     """It neither waits for its attempt to be agreed on nor asks whether it still leads."""
 
-    async def propose(self: Context, payload: Payload, cause: str, texts: Any = ()) -> None:
+    async def propose(self: WorkerContext, payload: Payload, cause: str, texts: Any = ()) -> None:
         proposed = before(self, payload, cause, texts)
         if isinstance(payload, Attempting):
             self.scheduler.start(proposed)
@@ -85,9 +85,9 @@ def _(patch: Patch) -> None:
         else:
             await proposed
 
-    before = Context.propose
-    patch.setattr(Context, "propose", propose)
-    patch.setattr(Context, "_find_write_objection", believes)
+    before = WorkerContext.propose
+    patch.setattr(WorkerContext, "propose", propose)
+    patch.setattr(WorkerContext, "_find_write_objection", believes)
 
 
 @mutant("a cause is decided each time somebody decides it", range(1, 41), "P2", "P3")

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft import election, step
 from bot.consensus.raft.entry import HardState, Position
 from bot.consensus.raft.member import RaftMember
@@ -15,7 +15,7 @@ from bot.consensus.raft.messages import (
     RequestVoteResponse,
 )
 from bot.consensus.raft.node import RaftNode
-from bot.consensus.raft.ready import Ready
+from bot.consensus.raft.ready import RaftReady
 from bot.vocabulary import Term
 from tests.lab.simulation.mutants import Patch, Table, changing, losing, planting, splitting
 
@@ -72,7 +72,7 @@ def _(patch: Patch) -> None:
 
 @mutant("nothing is synced", range(1, 3), "disk before promise", "commit rule")
 def _(patch: Patch) -> None:
-    def ready(self: RaftNode) -> Ready:
+    def ready(self: RaftNode) -> RaftReady:
         made = before(self)
         return replace(made, persist=replace(made.persist, sync=False))
 
@@ -150,7 +150,9 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def voters(self: Configuration) -> JointMajority:
         both = (half.voters for half in (self.voters.incoming, self.voters.outgoing))
-        return JointMajority(*(Majority(half | self.learners if half else half) for half in both))
+        return JointMajority(
+            *(MajorityQuorum(half | self.learners if half else half) for half in both)
+        )
 
     def count(member: RaftMember, message: RequestVoteResponse) -> None:
         member.votes.setdefault(message.source, message.granted)

@@ -10,7 +10,7 @@ from bot.cluster.group import changes, founding, member, ownership, versions
 from bot.cluster.group.checkpoints import StateCheckpoints
 from bot.cluster.group.member import GroupMember
 from bot.cluster.group.reports import Report
-from bot.cluster.group.roster import Roster
+from bot.cluster.group.roster import MemberRoster
 from bot.cluster.raft import journal
 from bot.cluster.raft.engine import RaftEngine
 from bot.cluster.raft.journal import RaftJournal
@@ -20,7 +20,7 @@ from bot.frozen import replace as changed
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
 from bot.orchestrator.sync.survey_worker import SurveyWorker
-from bot.record.group import GroupChanged, ReleaseVersion
+from bot.record.group import ReplicaGroupChanged, SupportedLogVersions
 from bot.replica import Replica
 from bot.vocabulary import ReplicaId
 from tests.lab.simulation.mutants import Patch, Table, planting
@@ -124,8 +124,10 @@ def _(patch: Patch) -> None:
 
 @mutant("the members of an earlier group count", SOME, "liveness", tune=small)
 def _(patch: Patch) -> None:
-    before = Roster.apply
-    patch.setattr(Roster, "apply", lambda self, one: before(self, changed(one, group=self.group)))
+    before = MemberRoster.apply
+    patch.setattr(
+        MemberRoster, "apply", lambda self, one: before(self, changed(one, group=self.group))
+    )
 
 
 @mutant("a checkpoint has the voters of the founding", SOME, "membership", tune=upgrading)
@@ -160,7 +162,7 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def connect(self: GroupMember) -> None:
         seats = (*self.roster.revoked.values(), *self.roster.seats.values())
-        self.peers.set_expected_members(
+        self.peers.update_connections_and_revocations(
             {one.name: one.address for one in seats}, self.roster.revoked
         )
 
@@ -182,7 +184,7 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def connect(self: GroupMember) -> None:
         addresses = {name: seat.address for name, seat in self.roster.seats.items()}
-        self.peers.set_expected_members(
+        self.peers.update_connections_and_revocations(
             addresses, {one for one in self.roster.revoked if not self.needs_removed_member(one)}
         )
 
@@ -221,7 +223,7 @@ def _(patch: Patch) -> None:
 
 @mutant("the version is raised while a member is down", SOME, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
-    def next_version(self: GroupMember) -> ReleaseVersion | None:
+    def next_version(self: GroupMember) -> SupportedLogVersions | None:
         common = versions.find_common_version(
             [one.version for one in self.reports.current.values()]
         )
@@ -240,7 +242,7 @@ def _(patch: Patch) -> None:
     "the version is raised in the entry that admits an old member", SOME, "upgrade", tune=restless
 )
 def _(patch: Patch) -> None:
-    async def change(self: GroupMember, one: GroupChanged) -> None:
+    async def change(self: GroupMember, one: ReplicaGroupChanged) -> None:
         await before(self, changed(one, agreed=self._find_upgrade_version()) if one.joined else one)
 
     before = GroupMember.commit_group_change
@@ -249,7 +251,7 @@ def _(patch: Patch) -> None:
 
 @mutant("the version is raised while a removed old member votes", SOME, "upgrade", tune=restless)
 def _(patch: Patch) -> None:
-    def next_version(self: GroupMember) -> ReleaseVersion | None:
+    def next_version(self: GroupMember) -> SupportedLogVersions | None:
         with patch.context() as meanwhile:
             meanwhile.setattr(self.roster, "revoked", {})
             return before(self)

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.quorum import JointMajority, Majority
+from bot.consensus.quorum import JointMajority, MajorityQuorum
 from bot.consensus.raft import election, following, leading, reconfiguring, step
 from bot.consensus.raft.entry import Entry
 from bot.consensus.raft.log import RaftLog
@@ -86,12 +86,12 @@ def _(patch: Patch) -> None:
 
 @mutant("half of the voters is a majority", range(1, 3), "commit rule", "election safety")
 def _(patch: Patch) -> None:
-    def committed(self: Majority, acked: Any) -> Index:
+    def committed(self: MajorityQuorum, acked: Any) -> Index:
         ranked = sorted((acked.get(voter, Index(0)) for voter in self.voters), reverse=True)
         return ranked[max(0, len(ranked) // 2 - 1)] if ranked else before(self, acked)
 
-    before = Majority.compute_commit_index
-    patch.setattr(Majority, "compute_commit_index", committed)
+    before = MajorityQuorum.compute_commit_index
+    patch.setattr(MajorityQuorum, "compute_commit_index", committed)
 
 
 @mutant("a leader commits by the new half alone", range(1, 4), "commit rule")
@@ -108,7 +108,9 @@ def _(patch: Patch) -> None:
     def commit(member: RaftMember) -> bool:
         whole, learners = member.configuration, member.configuration.learners
         both = (half.voters for half in (whole.voters.incoming, whole.voters.outgoing))
-        voters = JointMajority(*(Majority(half | learners if half else half) for half in both))
+        voters = JointMajority(
+            *(MajorityQuorum(half | learners if half else half) for half in both)
+        )
         member.configuration = replace(whole, voters=voters, learners=frozenset())
         news = before(member)
         member.configuration = whole

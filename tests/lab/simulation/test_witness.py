@@ -2,7 +2,7 @@
 
 from bot.lab.simulation.history import Call
 from bot.lab.simulation.witness import KIND, Operation, Witness, key_of
-from bot.log.history import Slot
+from bot.log.history import LogSlot
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
@@ -17,8 +17,8 @@ def committed(number: int, kind: str = KIND) -> CommittedEntry:
     )
 
 
-def slot(number: int) -> Slot:
-    return Slot(Index(number), Term(1), KIND, key_of(0, number), b"", Instant(0))
+def slot(number: int) -> LogSlot:
+    return LogSlot(Index(number), Term(1), KIND, key_of(0, number), b"", Instant(0))
 
 
 def test_a_write_without_an_answer_ends_when_anybody_first_applies_it() -> None:

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Callable, Sequence
 
-from bot.messaging.bus.port import Bus, Delivery, Message
+from bot.messaging.bus.port import Bus, BusMessage, Delivery
 from bot.messaging.bus.redis import RedisBus
 from bot.vocabulary import DAY, Duration
 from tests.messaging.redis_servers import RedisServer
@@ -17,9 +17,9 @@ NO_RETENTION = Duration(-DAY)
 RedisBusFactory = Callable[[str], RedisBus]
 
 
-def make_messages(*ids: int) -> list[Message]:
+def make_messages(*ids: int) -> list[BusMessage]:
     """Return one message for each number, with that number as its id and its body."""
-    return [Message(str(n), b"%d" % n) for n in ids]
+    return [BusMessage(str(n), b"%d" % n) for n in ids]
 
 
 def parse_numbers(deliveries: Sequence[Delivery]) -> list[int]:

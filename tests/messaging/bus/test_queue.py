@@ -10,10 +10,10 @@ from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import (
     MAX_JOBS,
     MAX_REASON_CHARACTERS,
-    Job,
+    JobPriority,
     JobQueue,
     JobState,
-    Priority,
+    QueuedJob,
     QueueLimits,
 )
 from bot.vocabulary import DAY, Instant
@@ -41,11 +41,11 @@ def queue(bus: Bus, clock: Clock) -> JobQueue:
     return JobQueue(bus, "q", clock, TERMS)
 
 
-def make_jobs(count: int) -> list[Job]:
-    return [Job(str(n), str(n)) for n in range(count)]
+def make_jobs(count: int) -> list[QueuedJob]:
+    return [QueuedJob(str(n), str(n)) for n in range(count)]
 
 
-async def claim_all_jobs(queue: JobQueue) -> list[Job]:
+async def claim_all_jobs(queue: JobQueue) -> list[QueuedJob]:
     jobs = []
     while job := await queue.claim("w"):
         jobs.append(job)
@@ -61,10 +61,13 @@ async def test_high_priority_jobs_are_claimed_first_and_jobs_with_the_same_key_r
     queue: JobQueue,
 ) -> None:
     await queue.put(
-        Job("a1", "a"), Job("a2", "a", Priority.HIGH), Job("b", "b"), Job("c", "c", Priority.HIGH)
+        QueuedJob("a1", "a"),
+        QueuedJob("a2", "a", JobPriority.HIGH),
+        QueuedJob("b", "b"),
+        QueuedJob("c", "c", JobPriority.HIGH),
     )
     assert await claim_all_job_ids(queue) == ["c", "a1", "b"]
-    await queue.put(Job("b", "b"))
+    await queue.put(QueuedJob("b", "b"))
     await queue.remove("a1")
     assert await claim_all_job_ids(queue) == ["a2"]
 
@@ -116,7 +119,7 @@ async def test_failed_jobs_are_retried_with_jittered_exponential_backoff(
 async def test_dead_letter_job_does_not_block_jobs_with_the_same_key_and_can_be_retried(
     queue: JobQueue, clock: Clock
 ) -> None:
-    await queue.put(Job("bad", "k"), Job("good", "k"))
+    await queue.put(QueuedJob("bad", "k"), QueuedJob("good", "k"))
     for _ in range(TERMS.attempts):
         (job,) = await claim_all_jobs(queue)
         await queue.fail_attempt(job.lease, "no\n  file \udcff" + "x" * 1_000)

@@ -8,7 +8,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import Job, JobQueue
+from bot.messaging.bus.queue import JobQueue, QueuedJob
 from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
     ENDLESS_WAIT,
@@ -48,7 +48,7 @@ async def test_redis_flush_invalidates_job_leases_and_restarts_readers_from_the_
 ) -> None:
     bus = connect(redis_server.url)
     queue = JobQueue(bus, "q", lambda: Instant(0))
-    await queue.put(Job("a", "a"))
+    await queue.put(QueuedJob("a", "a"))
     job = await queue.claim("w")
     await publish_up_to(bus, 2)
     old = await bus.receive(TOPIC, "g", 0)
@@ -57,7 +57,7 @@ async def test_redis_flush_invalidates_job_leases_and_restarts_readers_from_the_
     reader = await start_blocked_reader(bus, redis_server)
     redis_server.flush()
     await publish_up_to(bus, 3)
-    await queue.put(Job("a", "a"))
+    await queue.put(QueuedJob("a", "a"))
 
     assert parse_numbers(await reader)[0] == 1
     assert await receive_and_confirm(bus) + await receive_and_confirm(bus) == [1, 2, 3]

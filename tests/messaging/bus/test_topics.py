@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES, Bus, Message
+from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES, Bus, BusMessage
 from tests.messaging.bus.numbered import (
     ENDLESS_WAIT,
     NO_RETENTION,
@@ -61,7 +61,7 @@ async def test_receive_returns_at_most_one_batch_of_messages_per_call(bus: Bus) 
 async def test_arbitrary_message_bytes_arrive_unchanged_in_the_right_topic(bus: Bus) -> None:
     bodies = {"a": b"", "b:é": b"\r\n", "c": bytes(range(256)) * (MAX_MESSAGE_BYTES // 256)}
     for topic, body in bodies.items():
-        assert await bus.publish(topic, None, [Message(topic, body)])
+        assert await bus.publish(topic, None, [BusMessage(topic, body)])
 
     for topic, body in bodies.items():
         (delivery,) = await bus.receive(topic, "g", 0)

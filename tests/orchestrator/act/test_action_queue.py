@@ -13,9 +13,9 @@ from bot.record.action import (
     ActionId,
     React,
     Reaction,
-    Refresh,
+    RefreshItemAspect,
     Reply,
-    Withdraw,
+    WithdrawOwnComment,
     make_action_id,
 )
 from bot.record.fact import InstallationObserved
@@ -28,7 +28,7 @@ from tests.state.logs import START, LogBuilder
 
 FIRST, SECOND, THIRD = make_issue_ids(3)
 REPLY = Reply(FIRST, (HelpShown(),))
-LINKS = Refresh(FIRST, ROLL_UP_ASPECT)
+LINKS = RefreshItemAspect(FIRST, ROLL_UP_ASPECT)
 LATER = Instant(START + 60_000)
 
 
@@ -50,20 +50,22 @@ def actions(log: LogBuilder, agenda: ActionQueue, now: Instant = START) -> list[
 def test_replies_run_before_earlier_reactions_and_rollup_refreshes() -> None:
     eyes = React(THIRD, None, Reaction.EYES)
     reply = Reply(SECOND, (HelpShown(),))
-    log = build_log_with_outbox(LINKS, Refresh(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY)
+    log = build_log_with_outbox(
+        LINKS, RefreshItemAspect(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY
+    )
 
     assert actions(log, agenda_of(log)) == [
         reply,
         REPLY,
         eyes,
         LINKS,
-        Refresh(SECOND, ROLL_UP_ASPECT),
+        RefreshItemAspect(SECOND, ROLL_UP_ASPECT),
     ]
 
 
 def test_queue_runs_sections_and_replies_then_withdrawals_then_rollups() -> None:
-    section = Refresh(THIRD, LINK_THEORY_ASPECT)
-    gone = Withdraw(SECOND, CommentId(7))
+    section = RefreshItemAspect(THIRD, LINK_THEORY_ASPECT)
+    gone = WithdrawOwnComment(SECOND, CommentId(7))
     log = build_log_with_outbox(LINKS, gone, section, REPLY)
 
     assert actions(log, agenda_of(log)) == [section, REPLY, gone, LINKS]
@@ -96,13 +98,13 @@ def test_failed_action_blocks_its_target_until_retry_time() -> None:
 
 def test_concurrency_limit_applies_per_action_kind() -> None:
     log = build_log_with_outbox(
-        *(Refresh(item, ROLL_UP_ASPECT) for item in make_issue_ids(5)), REPLY
+        *(RefreshItemAspect(item, ROLL_UP_ASPECT) for item in make_issue_ids(5)), REPLY
     )
 
     assert [type(action) for action in actions(log, agenda_of(log, most=2))] == [
         Reply,
-        Refresh,
-        Refresh,
+        RefreshItemAspect,
+        RefreshItemAspect,
     ]
 
 
@@ -134,7 +136,7 @@ def test_actions_of_suspended_installation_wait_without_timer_until_unsuspended(
 
 
 def test_superseding_refresh_is_queued_once_and_in_outbox_order() -> None:
-    log = build_log_with_outbox(LINKS, Refresh(SECOND, ROLL_UP_ASPECT))
+    log = build_log_with_outbox(LINKS, RefreshItemAspect(SECOND, ROLL_UP_ASPECT))
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"
     log.record_decision(do=(LINKS,))
@@ -161,7 +163,9 @@ def test_newer_refresh_starts_after_superseded_running_refresh_is_dropped() -> N
 
 
 def test_second_action_for_a_target_starts_when_first_is_superseded() -> None:
-    first_refresh, other, *_ = (Refresh(FIRST, aspect) for aspect in SECTION_ASPECTS.values())
+    first_refresh, other, *_ = (
+        RefreshItemAspect(FIRST, aspect) for aspect in SECTION_ASPECTS.values()
+    )
     log = build_log_with_outbox(first_refresh, other)
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"

@@ -17,10 +17,10 @@ from bot.record.inbound import (
     Inbound,
     InstallationChange,
     InstallationChanged,
+    ItemRefreshSweepDue,
     RepositoryChange,
     RepositoryChanged,
     Source,
-    SweepDue,
 )
 from bot.record.payload import Attempting, Failed, Received
 from bot.vocabulary import DeliveryId, RepoName, UserId, Visibility
@@ -147,7 +147,7 @@ def test_refused_sub_issue_is_not_retried_on_unrelated_events(
         edited = RepositoryChanged(source(harness, where), RepositoryChange.CHANGED)
         happens(harness, edited, f"an edit of a description {nth}")
     ends = tuple(harness.id(item) for item in (PARENT, *CHILDREN))
-    happens(harness, SweepDue(ends), "a sweep")
+    happens(harness, ItemRefreshSweepDue(ends), "a sweep")
     harness.die()
     later(harness)
     harness.say("tom", PARENT, "Thank you!")

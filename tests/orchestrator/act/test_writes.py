@@ -1,9 +1,9 @@
 import pytest
 
 from bot.features.drafts.facts import LINK_THEORY_ASPECT
-from bot.features.native.facts import Mirror
+from bot.features.native.facts import MirrorLink
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.github.writes.task import EarlierAttempts, Task
+from bot.github.writes.task import EarlierAttempts, WriteTask
 from bot.orchestrator.act.action_run import compute_earliest_repeat_time
 from bot.orchestrator.act.write_kind import LateWriteHarm
 from bot.orchestrator.act.write_table import get_write_kind
@@ -13,10 +13,10 @@ from bot.record.action import (
     ActionId,
     React,
     Reaction,
-    Refresh,
+    RefreshItemAspect,
     Reply,
     Restore,
-    Withdraw,
+    WithdrawOwnComment,
 )
 from bot.record.link import Link
 from bot.vocabulary import (
@@ -36,12 +36,12 @@ ITEM, OTHER = IssueId(RepoId(7), 29), IssueId(RepoId(7), 30)
 ACTIONS: list[Action] = [
     Reply(ITEM, ()),
     React(ITEM, CommentId(1), Reaction.EYES),
-    Withdraw(ITEM, CommentId(1)),
-    Refresh(ITEM, ROLL_UP_ASPECT),
-    Refresh(ITEM, BLOCKED_LABEL),
-    Refresh(ITEM, LINK_THEORY_ASPECT),
-    Mirror(Link(ITEM, Relation.PART_OF, OTHER)),
-    Mirror(Link(ITEM, Relation.DEPENDS_ON, OTHER)),
+    WithdrawOwnComment(ITEM, CommentId(1)),
+    RefreshItemAspect(ITEM, ROLL_UP_ASPECT),
+    RefreshItemAspect(ITEM, BLOCKED_LABEL),
+    RefreshItemAspect(ITEM, LINK_THEORY_ASPECT),
+    MirrorLink(Link(ITEM, Relation.PART_OF, OTHER)),
+    MirrorLink(Link(ITEM, Relation.DEPENDS_ON, OTHER)),
 ]
 
 
@@ -50,7 +50,7 @@ def test_different_action_kinds_have_different_queue_targets() -> None:
 
 
 def test_actions_that_edit_the_same_issue_body_share_a_queue_target() -> None:
-    section, edit = Refresh(ITEM, LINK_THEORY_ASPECT), Restore(ITEM, TextId("a"), None)
+    section, edit = RefreshItemAspect(ITEM, LINK_THEORY_ASPECT), Restore(ITEM, TextId("a"), None)
 
     assert get_write_kind(section).target(section) == get_write_kind(edit).target(edit)
 
@@ -59,10 +59,10 @@ def test_actions_that_edit_the_same_issue_body_share_a_queue_target() -> None:
     ("first", "second"),
     [
         (Reply(ITEM, ()), Reply(OTHER, ())),
-        (Refresh(ITEM, ROLL_UP_ASPECT), Refresh(OTHER, ROLL_UP_ASPECT)),
+        (RefreshItemAspect(ITEM, ROLL_UP_ASPECT), RefreshItemAspect(OTHER, ROLL_UP_ASPECT)),
         (
-            Mirror(Link(ITEM, Relation.PART_OF, OTHER)),
-            Mirror(Link(OTHER, Relation.PART_OF, ITEM)),
+            MirrorLink(Link(ITEM, Relation.PART_OF, OTHER)),
+            MirrorLink(Link(OTHER, Relation.PART_OF, ITEM)),
         ),
     ],
 )
@@ -78,7 +78,7 @@ def test_retry_after_uncertain_attempt_is_delayed_only_if_it_could_create_a_dupl
     action: Action,
 ) -> None:
     tries = EarlierAttempts(1, Instant(1_000), Instant(5_000), uncertain=True)
-    task = Task(
+    task = WriteTask(
         ActionId("a"), action, REPOSITORY_NAME, InstallationId(1), UserId(1), Index(1), tries=tries
     )
 

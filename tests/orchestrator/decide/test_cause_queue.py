@@ -9,8 +9,8 @@ from bot.record.inbound import (
     InstallationChange,
     InstallationChanged,
     ItemDeleted,
-    OperatorSpoke,
     Source,
+    TerminalCommandSubmitted,
 )
 from bot.vocabulary import DeliveryId, InstallationId, Instant, IssueId
 from tests.orchestrator.decider import HERE, OWNER, WAZAA
@@ -87,4 +87,4 @@ async def test_installation_events_and_terminal_commands_bypass_the_queue() -> N
     source = Source(DeliveryId("survey"), HERE, None, OWNER)
     await waiting.join("n", InstallationChanged(source, HERE, OWNER, InstallationChange.CREATED))
 
-    assert await waiting.join("t", OperatorSpoke("root", ("help",))) == ["n", "t"]
+    assert await waiting.join("t", TerminalCommandSubmitted("root", ("help",))) == ["n", "t"]

@@ -12,8 +12,8 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.rules import ruleset
-from bot.orchestrator.runtime.limits import Limits
-from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.payload import Decided, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.vocabulary import Duration
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
@@ -85,7 +85,7 @@ def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
 def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
     away = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
     harness = ReplicaHarness(
-        SimulationSettings(limits=Limits(longest_retry=Duration(60_000))), away
+        SimulationSettings(limits=ReplicaLimits(longest_retry=Duration(60_000))), away
     )
     harness.wait(60_000)
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
@@ -101,7 +101,9 @@ def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
 
 def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> None:
     harness = ReplicaHarness(
-        SimulationSettings(limits=Limits(outage=Duration(HOUR), longest_retry=Duration(60_000)))
+        SimulationSettings(
+            limits=ReplicaLimits(outage=Duration(HOUR), longest_retry=Duration(60_000))
+        )
     )
     harness.run_until_idle()
     harness.world.faults = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
@@ -111,7 +113,7 @@ def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> No
     assert "outage" in str(harness.state.waiting[cause].parked)
 
     harness.world.faults = FaultPlan()
-    harness.propose(Unparked(cause, ParkedChoice.RETRY, "operator"), cause)
+    harness.propose(Unparked(cause, UnparkChoice.RETRY, "operator"), cause)
     harness.run_until_idle()
 
     assert harness.state.waiting.get(cause) is None
@@ -148,9 +150,9 @@ def test_exception_in_rule_parks_the_event_without_blocking_later_events(
 
     for parked_entry in parked[:-1]:
         harness.propose(
-            Unparked(parked_entry.cause, ParkedChoice.DROP, "operator"), parked_entry.cause
+            Unparked(parked_entry.cause, UnparkChoice.DROP, "operator"), parked_entry.cause
         )
-    harness.propose(Unparked(parked[-1].cause, ParkedChoice.RETRY, "operator"), parked[-1].cause)
+    harness.propose(Unparked(parked[-1].cause, UnparkChoice.RETRY, "operator"), parked[-1].cause)
     harness.run_until_idle()
     assert len(harness.list_reply_texts("WAZAA#29")) == 2
     assert not harness.state.waiting

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Webhook
-from bot.record.link import LinkDeclared
+from bot.record.link import LinkAddedByCommand
 from bot.record.payload import Decided
 from bot.vocabulary import CommentId, RepoName
 from tests.replica.harness import ReplicaHarness, parse_issue_name
@@ -40,7 +40,7 @@ def declared(harness: ReplicaHarness) -> list[tuple[str, str]]:
     return [
         (fact.provenance.login, harness.format_issue_name(fact.link.target))
         for fact in facts
-        if isinstance(fact, LinkDeclared)
+        if isinstance(fact, LinkAddedByCommand)
     ]
 
 

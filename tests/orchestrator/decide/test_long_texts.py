@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.record.fact import EvidenceStated
+from bot.record.fact import LinkEvidenceStated
 from bot.record.payload import Decided, Parked
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
@@ -31,7 +31,10 @@ def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported(
     assert [payload.reason for payload in harness.payloads() if isinstance(payload, Parked)] == []
     decided = (payload for payload in harness.payloads() if isinstance(payload, Decided))
     stated = [
-        fact for decision in decided for fact in decision.facts if isinstance(fact, EvidenceStated)
+        fact
+        for decision in decided
+        for fact in decision.facts
+        if isinstance(fact, LinkEvidenceStated)
     ]
     assert 200 < len(stated[0].evidence) < 400
     assert len(harness.links()) == 400, "the rest, once the items are imported"

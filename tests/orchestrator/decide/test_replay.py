@@ -17,8 +17,8 @@ from bot.orchestrator.rules import ruleset
 from bot.orchestrator.rules.command import handle_commands
 from bot.orchestrator.rules.track import track_snapshots
 from bot.record import codec
-from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.payload import Decided, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.vocabulary import ItemState, TextId, Visibility
 from tests.orchestrator.decide.replay_harness import digest
 from tests.orchestrator.decider import (
@@ -175,7 +175,7 @@ def test_replay_skips_decisions_of_another_rules_version(monkeypatch: pytest.Mon
 def test_replay_marks_stale_and_duplicate_decisions_as_void() -> None:
     decider = Decider()
     decider.install_app_and_open_items()
-    inbound = OperatorSpoke("root", ("help",))
+    inbound = TerminalCommandSubmitted("root", ("help",))
     decider.write(Received(inbound), "1/late")
     stale = decider.build_decided_entry("1/late", inbound, ())
     decider.write(PolicyAdopted("1f", replace(POLICY, blocked_label=None)), "policy")
@@ -189,10 +189,10 @@ def test_replay_marks_stale_and_duplicate_decisions_as_void() -> None:
 
 def test_replay_reproduces_decision_of_parked_and_retried_event() -> None:
     decider = Decider()
-    inbound = OperatorSpoke("root", ("help",))
+    inbound = TerminalCommandSubmitted("root", ("help",))
     decider.write(Received(inbound), "1/stuck")
     decider.write(Parked("1/stuck", "a rule raised"), "1/stuck")
-    decider.write(Unparked("1/stuck", ParkedChoice.RETRY, "root"), "1/stuck")
+    decider.write(Unparked("1/stuck", UnparkChoice.RETRY, "root"), "1/stuck")
     decider.write(decider.build_decided_entry("1/stuck", inbound, ()), "1/stuck")
 
     assert outcomes(decider) == [ReplayOutcome.SAME]

@@ -9,7 +9,7 @@ from bot.orchestrator.inputs import text_parsing
 from bot.orchestrator.inputs.situation import ParsedText, TextRequest
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import TextId
 
 WORDS = [
@@ -24,7 +24,7 @@ def test_fast_path_agrees_with_full_parser_on_text_without_links_or_commands(see
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
     text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: text_parsing.MAX_PLAIN_TEXT_CHARS]
-    document, words = parse_markdown(text), build_grammar(aliases=frozenset({"wazaa"}))
+    document, words = parse_markdown(text), build_grammar_settings(aliases=frozenset({"wazaa"}))
     said, found = read_links(document, words), text_parsing.parse_content(text, words, plan=False)
 
     assert found.whole
@@ -38,7 +38,7 @@ def test_fast_path_agrees_with_full_parser_on_text_without_links_or_commands(see
 def test_text_with_issue_reference_or_command_is_fully_parsed(text: str) -> None:
     name = TextId("a")
     looked = text_parsing.fetch_and_parse_texts(
-        TextRequest((name,), ((name, None),), build_grammar()), {name: text}.get
+        TextRequest((name,), ((name, None),), build_grammar_settings()), {name: text}.get
     )
 
     assert looked.readings[name] != ParsedText()

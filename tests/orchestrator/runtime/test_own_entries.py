@@ -17,7 +17,7 @@ def test_encoded_payload_is_cached_until_its_entry_is_committed() -> None:
     own = PayloadCache()
     proposal = own.encode(PARKED, "key")
 
-    assert proposal == codec.encode(PARKED, "key")
+    assert proposal == codec.encode_as_proposal(PARKED, "key")
     assert own.decode(committed(proposal)) is PARKED
     again = own.decode(committed(proposal))
     assert again == PARKED
@@ -28,7 +28,7 @@ def test_different_payload_with_same_key_is_decoded_instead_of_read_from_cache()
     own, other = PayloadCache(), Parked("cause", "another reason")
     own.encode(PARKED, "key")
 
-    assert own.decode(committed(codec.encode(other, "key"))) == other
+    assert own.decode(committed(codec.encode_as_proposal(other, "key"))) == other
 
 
 def test_uncommitted_payload_is_evicted_when_cache_is_full() -> None:

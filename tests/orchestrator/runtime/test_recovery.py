@@ -6,7 +6,7 @@ from hashlib import sha256
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.log.history import Change, Slot, Snapshot
+from bot.log.history import Change, LogSlot, StoredSnapshot
 from bot.log.memory import MemoryHistory
 from bot.orchestrator.runtime.recovery import (
     build_snapshot,
@@ -33,14 +33,14 @@ def history(decider: Decider) -> MemoryHistory:
     """The decider's log, all of it committed."""
     memory = MemoryHistory(ONCE)
     for entry in (committed.entry for committed in decider.entries):
-        slot = Slot(
+        slot = LogSlot(
             entry.index, entry.term, entry.kind, entry.key, entry.payload, entry.recorded_at
         )
         memory.write(Change(slots=(slot,), commit_to=entry.index))
     return memory
 
 
-def kept(state: State, blob: bytes | None = None) -> Snapshot:
+def kept(state: State, blob: bytes | None = None) -> StoredSnapshot:
     whole = build_snapshot(state)
     if blob is None:
         return whole

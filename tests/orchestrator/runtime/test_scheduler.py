@@ -5,7 +5,7 @@ import asyncio
 import pytest
 import uvloop
 
-from bot.orchestrator.runtime.scheduler import TIMER_SLACK_SECONDS, Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import TIMER_SLACK_SECONDS, Scheduler, WakeSignal
 from bot.vocabulary import Instant
 
 pytestmark = pytest.mark.anyio
@@ -64,7 +64,7 @@ async def test_timer_fires_on_time_after_clock_jump(
 
 async def test_a_signal_that_was_set_before_anybody_waits_is_not_lost() -> None:
     clock = Clock()
-    signal = Signal(clock.scheduler)
+    signal = WakeSignal(clock.scheduler)
     signal.set()
     await signal.wait()
 
@@ -100,7 +100,7 @@ async def test_unhandled_task_exception_is_passed_to_error_callback() -> None:
 
 async def test_abandoned_wakeup_times_do_not_accumulate() -> None:
     clock = Clock()
-    signal, far = Signal(clock.scheduler), Instant(10**12)
+    signal, far = WakeSignal(clock.scheduler), Instant(10**12)
 
     async def work() -> None:
         while True:
@@ -124,7 +124,7 @@ def test_two_waits_with_expired_deadline_finish_without_error_on_uvloop() -> Non
     async def waits() -> list[BaseException]:
         clock = Clock()
         await asyncio.wait(
-            [clock.scheduler.start(Signal(clock.scheduler).wait(clock.now)) for _ in range(2)]
+            [clock.scheduler.start(WakeSignal(clock.scheduler).wait(clock.now)) for _ in range(2)]
         )
         return clock.errors
 

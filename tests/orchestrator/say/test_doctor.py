@@ -14,17 +14,17 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.message import DoctorShown
-from bot.record.observed import Lacks
+from bot.record.message import SetupReportShown
+from bot.record.observed import MissingAppPermissions
 from bot.record.payload import (
-    FilesRead,
+    ConfigFilesRead,
     Parked,
-    ParkedChoice,
     PolicyAdopted,
     Received,
+    UnparkChoice,
     Unparked,
 )
-from bot.record.policy import ConfigFile, FileKind, FilePlace
+from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
 from bot.vocabulary import DeliveryId, InstallationId, IssueId, RepoId, RepoName, UserId, Visibility
 from tests.state.logs import LogBuilder
 
@@ -40,9 +40,9 @@ def stick(log: LogBuilder, cause: str, where: RepositorySnapshot) -> None:
     log.write(Parked(cause, "a rule raised"), cause)
 
 
-def said(log: LogBuilder, lacks: Lacks | None = None) -> str:
+def said(log: LogBuilder, lacks: MissingAppPermissions | None = None) -> str:
     audience = Audience(log.state, lambda text: None, "https://github.com", HERE)
-    return replies.render_reply((DoctorShown(IssueId(HERE.id, 29), lacks),), audience)
+    return replies.render_reply((SetupReportShown(IssueId(HERE.id, 29), lacks),), audience)
 
 
 @pytest.fixture
@@ -58,14 +58,14 @@ def test_doctor_reports_only_parked_events_of_current_repository(log: LogBuilder
 
     stick(log, "1/here", HERE)
     assert "1 of its events could not be handled" in said(log)
-    log.write(Unparked("1/here", ParkedChoice.RETRY, "root"), "1/here")
+    log.write(Unparked("1/here", UnparkChoice.RETRY, "root"), "1/here")
     assert "could not be handled" not in said(log)
 
 
 def test_doctor_lists_missing_permissions_and_events_with_fix_instructions(log: LogBuilder) -> None:
-    assert "permissions" not in said(log, Lacks())
+    assert "permissions" not in said(log, MissingAppPermissions())
 
-    told = said(log, Lacks(("issues: write",), ("sub_issues", "repository")))
+    told = said(log, MissingAppPermissions(("issues: write",), ("sub_issues", "repository")))
     assert "- missing permissions: `issues: write`. Grant them in the App's settings" in told
     assert "- missing events: `sub_issues`, `repository`. Tick them in the App's settings" in told
     assert "`ecos doctor` on its server checks them" in said(log, None)
@@ -84,8 +84,13 @@ def test_doctor_reports_invalid_config_file_unless_it_is_in_another_private_repo
     log.record_decision(
         *(RepositoryObserved(repository, InstallationId(5)) for repository in (HERE, home))
     )
-    places = FilePlace(HERE.id, FileKind.REPOSITORY), FilePlace(home.id, FileKind.OWNER)
-    log.write(FilesRead(tuple((place, ConfigFile(wrong=(3, 5))) for place in places)), "files")
+    places = (
+        ConfigFileLocation(HERE.id, FileKind.REPOSITORY),
+        ConfigFileLocation(home.id, FileKind.OWNER),
+    )
+    log.write(
+        ConfigFilesRead(tuple((place, ConfigFile(wrong=(3, 5))) for place in places)), "files"
+    )
 
     assert "`.github/ecos.yml` in gerivdb/WAZAA has mistakes in line 3, 5, so its last" in said(log)
     assert "ecosystem.yml` in" not in said(log)
@@ -96,7 +101,7 @@ def test_doctor_replies_in_configured_language(log: LogBuilder) -> None:
     log.write(PolicyAdopted(compute_policy_hash(french), french), "policy")
     stick(log, "1/here", HERE)
 
-    told = said(log, Lacks(("issues: write",), ("sub_issues",)))
+    told = said(log, MissingAppPermissions(("issues: write",), ("sub_issues",)))
 
     plan = "[WAZAA\\#29](https://redirect.github.com/gerivdb/WAZAA/issues/29)"
     assert told.splitlines() == [

@@ -10,7 +10,7 @@ from jinja2 import Environment, nodes
 
 from bot.features.drafts.research.matcher import ReferenceVerdict
 from bot.lab.sandbox.markup import render
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
@@ -37,8 +37,8 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "purpose": tuple(DraftPurpose),
     "was": ("", "open"),
     "box": ("", "ticked"),
-    "attempt.ending": ("", *AttemptEnding),
-    "result.ending": ("", *AttemptEnding),
+    "attempt.ending": ("", *AgentAttemptEnding),
+    "result.ending": ("", *AgentAttemptEnding),
     "run.need": ("", *InterventionReason),
     "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),
@@ -82,7 +82,7 @@ STRINGS = {
     "DraftAsked.wish": "only as the operator typed it on the terminal; docs/split.md says that it stays",
     "LabelRemoved.label": "the label that the policy names",
     "InstallationObserved.login": "an account's name",
-    "HeadObserved.commit": "the hash of a commit",
+    "PullHeadObserved.commit": "the hash of a commit",
     "QueueChanged.commit": "the hash of a commit",
     "QueueChanged.base": "the hash of a commit",
     "AutoUpdateEnded.lost": "an account's name",
@@ -91,13 +91,13 @@ STRINGS = {
     "HelpShown.topic": "a command's name",
     "MistakeNoted.command": "a command's name",
     "MistakeNoted.suggestion": "a word of ours: a right, a command, a repository",
-    "NotRun.command": "a command's name",
-    "CommandRan.matter": "a digest",
+    "LateCommandSkipped.command": "a command's name",
+    "CommandSetOrUndidSomething.matter": "a digest",
     "CommandsHandled.digests": "digests of commands",
     "CommandsHandled.mistaken": "some of the same digests",
     "CrewAnswered.step": "one of our own steps",
     "DraftFailed.trouble": "written by earlier versions only",
-    "Drafted.trouble": "what a model's provider said, for the operator alone",
+    "DraftTextRecorded.trouble": "what a model's provider said, for the operator alone",
 }
 """Where facts and messages hold strings, and why none of them is what somebody typed."""
 

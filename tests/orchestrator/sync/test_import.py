@@ -20,7 +20,7 @@ from bot.orchestrator.rules import ruleset
 from bot.orchestrator.sync.import_worker import MAX_UNDECIDED_CAUSES
 from bot.record.entry import Proposal
 from bot.record.import_pages import PageListed, RelationSummary
-from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextDue
+from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextRereadDue
 from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
@@ -390,7 +390,7 @@ def test_import_page_parked_before_crash_is_split_into_single_texts_after_restar
     harness.die()
     harness.run_until_idle()
 
-    assert {type(inbound) for inbound in harness.replica.inbounds.values()} == {TextDue}
+    assert {type(inbound) for inbound in harness.replica.inbounds.values()} == {TextRereadDue}
 
 
 def test_import_parks_text_that_crashes_parser_and_reads_rest_of_page(

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Received
 from bot.vocabulary import RepoName
@@ -13,7 +13,7 @@ from tests.replica.harness import ReplicaHarness
 
 def test_terminal_command_is_answered_before_any_installation_is_known() -> None:
     harness = ReplicaHarness()
-    harness.propose(Received(OperatorSpoke("root", ("help",))), "terminal:1")
+    harness.propose(Received(TerminalCommandSubmitted("root", ("help",))), "terminal:1")
     while "terminal:1" not in harness.told:
         assert not harness.state.installations
         harness.step()
@@ -62,7 +62,7 @@ def test_deleting_repository_removes_its_links() -> None:
 def test_thread_only_commands_are_rejected_on_terminal(name: str) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.propose(Received(OperatorSpoke("root", (name,))), "terminal:1")
+    harness.propose(Received(TerminalCommandSubmitted("root", (name,))), "terminal:1")
     harness.run_until_idle()
 
     (answer,) = harness.told["terminal:1"]

@@ -10,7 +10,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.orchestrator.sync.missed_webhooks import MAX_REDELIVERY_REQUESTS
-from bot.record.payload import DeliveryMissed, Received, Reconciled
+from bot.record.payload import DeliveryMissed, Received, WebhookDeliveriesReconciled
 from bot.replica import App
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from tests.lab.sandbox.client import START
@@ -290,7 +290,11 @@ def test_webhook_sent_before_first_start_is_not_counted_as_missed() -> None:
 def test_delivery_check_watermark_is_logged_and_reused_after_restart() -> None:
     harness = start_idle_harness()
     harness.wait(3 * HOUR)
-    marks = [payload.upto for payload in harness.payloads() if isinstance(payload, Reconciled)]
+    marks = [
+        payload.upto
+        for payload in harness.payloads()
+        if isinstance(payload, WebhookDeliveriesReconciled)
+    ]
     assert 2 <= len(marks) <= 3
     assert harness.state.reconciled == marks[-1]
 

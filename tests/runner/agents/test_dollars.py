@@ -3,7 +3,7 @@
 import pytest
 
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
-from bot.runner.agents.profiles import Profile, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 
 
 @pytest.mark.parametrize("name", ["opencode", "codex", "cursor", "aider"])
@@ -22,4 +22,4 @@ def test_warning_about_an_unenforceable_dollar_limit_suggests_a_minutes_limit(na
     ],
 )
 def test_enforceable_dollar_limit_causes_no_warning(settings):
-    assert build_dollar_limit_warning(Profile("own", ("agent",), **settings)) is None
+    assert build_dollar_limit_warning(AgentLaunchProfile("own", ("agent",), **settings)) is None

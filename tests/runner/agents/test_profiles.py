@@ -11,13 +11,18 @@ from bot.errors import Misconfigured
 from bot.features.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    list_user_profile_names,
+    load_profile,
+    load_profiles,
+)
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
 MANUAL = (Path(__file__).parents[3] / "docs/profiles.md").read_text("utf-8")
 
 
-def read(folder: Path, text: str) -> dict[str, Profile]:
+def read(folder: Path, text: str) -> dict[str, AgentLaunchProfile]:
     (folder / "p.yml").write_text(text, "utf-8")
     return load_profiles(folder / "p.yml", {})
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import msgspec
 
 from bot.runner.git.workspace import Workspace
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.pulls import PullRequest, RemoteRepository
 from bot.vocabulary import IssueRef, RepoName
 
@@ -89,9 +89,9 @@ class FakeGitOrigin:
     async def find_branch_pull(self, repo, branch):
         return self.pulls.get(branch)
 
-    def runner(self) -> Workspaces:
+    def runner(self) -> WorkspaceStore:
         """Return a runner's workspace manager that clones from this repository."""
-        return Workspaces(self.folder / "runner", self, self.environment)
+        return WorkspaceStore(self.folder / "runner", self, self.environment)
 
     async def open_prepared_workspace(self, number=1, title="Add it", rules=None) -> Workspace:
         """Return the workspace for the issue ``number``, after preparing it and asserting that it has no conflicts."""

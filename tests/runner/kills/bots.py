@@ -16,7 +16,7 @@ from pathlib import Path
 import structlog
 
 from bot.api.server import get_socket_url, open_listening_socket
-from bot.api.shared_socket import Shared
+from bot.api.shared_socket import SharedSocket
 from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.config.folder import get_bot_address_path, get_local_group_path, renew_operator_token
 from bot.config.group import read_group_file
@@ -122,7 +122,7 @@ async def serve_bot() -> None:
     parent = os.getppid()
     settings, file, descriptor, token = pickle.load(sys.stdin.buffer)
     settings = replace(settings, group=read_group_file(file) if file else None)
-    shared = Shared(socket.socket(fileno=descriptor), token)
+    shared = SharedSocket(socket.socket(fileno=descriptor), token)
     async with run_replica(settings, SHORT_TIMEOUTS, None, shared) as run:
         was_leader = False
         while not run.has_ended and os.getppid() == parent:

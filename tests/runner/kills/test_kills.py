@@ -141,7 +141,7 @@ async def set_limits(lab: Lab, limits: Mapping[str, Any]) -> None:
     """
     client = lab.stage.client(local_bot.read_terminal_token(lab.environment()))
     await client.call(ENROLL, runs.Enroll(PROFILE))
-    await client.call(SET, runs.Set(PROFILE, runs.Limits(**limits)))
+    await client.call(SET, runs.Set(PROFILE, runs.ProfileLimits(**limits)))
 
 
 def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:

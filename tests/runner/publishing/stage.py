@@ -13,11 +13,11 @@ from bot.config.user_token import build_user_auth
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
-from bot.runner.agents.profiles import Profile
-from bot.runner.attempt import Attempt
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.attempt import AttemptExecutor
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
-from bot.runner.git.workspaces import Workspaces
+from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient
@@ -74,19 +74,19 @@ class Slot:
 
     async def run_attempt(self) -> AttemptResult | None:
         """Ask the bot for a job, run one attempt at it, and return the result. Return None if the bot has no job."""
-        request = runs.Next(PROFILE, self.runner, limits=runs.Limits(slots=1))
+        request = runs.Next(PROFILE, self.runner, limits=runs.ProfileLimits(slots=1))
         answer = await self.parts.bot.call_with_retry(NEXT, request)
         if answer.job is None:
             self.why_idle = answer.message
             return None
-        attempt = Attempt(self.parts, 1, answer.job, lambda _: None)
+        attempt = AttemptExecutor(self.parts, 1, answer.job, lambda _: None)
         result = await attempt.run()
         await attempt.claim.end(result)
         return result
 
 
 @asynccontextmanager
-async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
+async def open_slot(lab: Lab, profile: AgentLaunchProfile) -> AsyncIterator[Slot]:
     """Enroll the profile with the lab's bot, and yield a runner slot that is connected to the bot and to GitHub."""
     environment = lab.environment()
     api = lab.stage.box.api_url
@@ -101,7 +101,7 @@ async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
             bot=bot,
             folder=folder,
             pulls=pulls,
-            workspaces=Workspaces(folder.work_folder, pulls, environment),
+            workspaces=WorkspaceStore(folder.work_folder, pulls, environment),
             environment=environment,
             report=lambda _: None,
         )

@@ -19,8 +19,8 @@ from bot.lab.runs.git_server import PUSH
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
-from bot.runner.agents.profiles import Profile
+from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.judge import MAX_PUSH_TRIES
 from tests.runner.publishing.agent import BROKEN, RandomAgent, read_files
 from tests.runner.publishing.people import People
@@ -74,7 +74,7 @@ class Play:
                 self.faults += check_push(scene, before, ref)
         return response
 
-    async def run_attempt(self, slot: Slot) -> AttemptEnding:
+    async def run_attempt(self, slot: Slot) -> AgentAttemptEnding:
         scene = self.scene
         self.test_runs = 0
         self.people.interfere(0.35)
@@ -97,7 +97,7 @@ class Play:
             await self.run_attempt(slot)
         self.scene.is_calm = True
         for _ in range(CALM_ATTEMPTS):
-            if await self.run_attempt(slot) is AttemptEnding.PULL_REQUEST:
+            if await self.run_attempt(slot) is AgentAttemptEnding.PULL_REQUEST:
                 return
         pytest.fail("good work is not published, although nobody interferes any more")
 
@@ -116,7 +116,9 @@ async def test_runner_pushes_only_tested_secret_free_work_and_never_reverts_huma
         lab.git.rules = PushRules(secrets=(FOREIGN_KEY,))
         lab.stage.box.git = play.serve_git
         async with serve_command(play.run_agent) as agent, serve_command(play.run_tests) as tests:
-            profile = Profile(PROFILE, agent, test=(tests,), environment={"MODEL_API_KEY": KEY})
+            profile = AgentLaunchProfile(
+                PROFILE, agent, test=(tests,), environment={"MODEL_API_KEY": KEY}
+            )
             async with open_slot(lab, profile) as slot:
                 try:
                     await play.run(slot, attempts)

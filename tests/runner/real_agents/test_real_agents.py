@@ -72,7 +72,7 @@ async def run_once(machine, item=ITEM):
     """Run as ``ecos run --once`` does, with one attempt for the issue. Return the endings."""
     await machine.lab.stage.rest()
     events = []
-    request = runs.Next(PROFILE, "laptop", limits=runs.Limits(attempts=1))
+    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(attempts=1))
     await AgentRunner(replace(machine.parts, report=events.append), request, once=True).run()
     await machine.lab.stage.rest()
     print(machine.parts.folder.get_issue_files(item).log.read_text("utf-8"))

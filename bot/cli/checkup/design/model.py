@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from bot.crews.settings import CrewSettings
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.session import SessionId
 from bot.state.model import State
 from bot.vocabulary import Duration
@@ -42,7 +42,7 @@ class QueueOverview:
 
 
 @dataclass(frozen=True, slots=True)
-class Setup:
+class InspectedSetup:
     """Everything about an installation of ecos that the design checks look at."""
 
     state: State
@@ -54,7 +54,7 @@ class Setup:
     """The number of parties that run the members, if the user has stated it."""
     request_deadline: Duration
     crews: CrewSettings
-    tokens: tuple[Grant, ...]
+    tokens: tuple[ApiTokenGrant, ...]
     queues: QueueOverview
     deciders: Mapping[SessionId, frozenset[str]]
     """For each eventually consistent session that could be read, the participants who took tasks or wrote decisions."""

@@ -7,16 +7,16 @@ from bot.cli.checkup.design.model import (
     START_BOT_ADVICE,
     DesignFinding,
     FindingLevel,
-    Setup,
+    InspectedSetup,
     report_unchecked,
 )
-from bot.record.session import SessionId, Strategy
+from bot.record.session import NoteConsistencyStrategy, SessionId
 from bot.state.cycles import find_cycles
 from bot.state.feature_tables.sessions import (
     LIMIT_WARNING_FRACTION,
     MAX_LOGGED_NOTES,
     SESSIONS,
-    Session,
+    SessionRecord,
 )
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -24,7 +24,7 @@ from bot.vocabulary import IssueId
 from bot.work.status import build_work_for_readers
 
 
-def check_master_cycles(setup: Setup) -> Iterator[DesignFinding]:
+def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Report each cycle of blockers and parts that makes a master issue wait for itself."""
     state = setup.state
     plans = find_master_issues(setup.state)
@@ -49,7 +49,7 @@ def check_master_cycles(setup: Setup) -> Iterator[DesignFinding]:
             )
 
 
-def check_sessions(setup: Setup) -> Iterator[DesignFinding]:
+def check_sessions(setup: InspectedSetup) -> Iterator[DesignFinding]:
     if not setup.ledger:
         yield report_unchecked("sessions", "Sessions are in the ledger.")
     for name, session in sorted(SESSIONS.of(setup.state).items()):
@@ -64,7 +64,7 @@ def check_sessions(setup: Setup) -> Iterator[DesignFinding]:
         yield report_unchecked("sessions", reason, START_BOT_ADVICE)
 
 
-def list_sessions_that_can_diverge(setup: Setup) -> list[SessionId]:
+def list_sessions_that_can_diverge(setup: InspectedSetup) -> list[SessionId]:
     """Return the open sessions whose copies can differ: the eventually consistent ones, if several members
     keep them.
     """
@@ -72,12 +72,14 @@ def list_sessions_that_can_diverge(setup: Setup) -> list[SessionId]:
         name
         for name, session in SESSIONS.of(setup.state).items()
         if session.closed is None
-        and session.strategy is Strategy.EVENTUAL
+        and session.strategy is NoteConsistencyStrategy.EVENTUAL
         and setup.acting_member_count > 1
     )
 
 
-def _check_session(name: SessionId, session: Session, setup: Setup) -> Iterator[DesignFinding]:
+def _check_session(
+    name: SessionId, session: SessionRecord, setup: InspectedSetup
+) -> Iterator[DesignFinding]:
     """Warn if a session has too few copies, is strong and nearly full, or is eventual although several decide in it."""
     subject = f"The session of {_format_item(session.item, setup.state)}"
     if session.replicas > setup.acting_member_count:
@@ -87,7 +89,7 @@ def _check_session(name: SessionId, session: Session, setup: Setup) -> Iterator[
             f"Run {session.replicas} members, or close it and create one without --replicas.",
         )
     if (
-        session.strategy is Strategy.STRONG
+        session.strategy is NoteConsistencyStrategy.STRONG
         and len(session.logged) >= LIMIT_WARNING_FRACTION * MAX_LOGGED_NOTES
     ):
         yield DesignFinding(

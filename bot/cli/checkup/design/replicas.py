@@ -10,7 +10,7 @@ from bot.cli.checkup.design.model import (
     DesignFinding,
     FindingLevel,
     GroupLayout,
-    Setup,
+    InspectedSetup,
     report_unchecked,
 )
 from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
@@ -28,7 +28,7 @@ _ONE_PARTY_ADVICE = (
 )
 
 
-def check_fault_tolerance(setup: Setup) -> Iterator[DesignFinding]:
+def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Report how many members may fail, and what reduces that number, such as shared machines or members that
     are down.
     """
@@ -186,7 +186,7 @@ def _check_gate_without_spare(
         )
 
 
-def check_trust(setup: Setup) -> Iterator[DesignFinding]:
+def check_trust(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Report if parties that do not trust each other run the members, or may do so, beyond what the group tolerates."""
     if setup.group is not None and setup.group.engine == "pbft":
         yield _check_pbft_trust(len(setup.group.machines), setup.parties)

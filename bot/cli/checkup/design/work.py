@@ -7,7 +7,7 @@ from bot.cli.checkup.design.model import (
     START_BOT_ADVICE,
     DesignFinding,
     FindingLevel,
-    Setup,
+    InspectedSetup,
     report_unchecked,
 )
 from bot.config.crews import BUDGET_VARIABLES
@@ -28,7 +28,7 @@ _EFFECT_OF_NO_WORKER = {
 }
 
 
-def check_deadlines(setup: Setup) -> Iterator[DesignFinding]:
+def check_deadlines(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Warn if the deadline of requests or of crews leaves no time for the retries."""
     if setup.acting_member_count > 1 and setup.request_deadline <= APPEND_RETRY_SECONDS * 1000:
         yield DesignFinding(
@@ -71,7 +71,7 @@ def _check_model_retries(crews: CrewSettings) -> Iterator[DesignFinding]:
             )
 
 
-def check_single_points_of_failure(setup: Setup) -> Iterator[DesignFinding]:
+def check_single_points_of_failure(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Warn if all agents act as one person, if one holder has all taken issues, or if only one token may run crews."""
     state = setup.state
     users = [(agent.user or "").casefold() for agent in list_all_agents(state)]
@@ -107,7 +107,7 @@ def check_single_points_of_failure(setup: Setup) -> Iterator[DesignFinding]:
         )
 
 
-def check_queues(setup: Setup) -> Iterator[DesignFinding]:
+def check_queues(setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Report queues that have no worker or whose jobs nobody works on, and readers of events that are far behind."""
     overview = setup.queues
     is_single_member = setup.acting_member_count == 1
@@ -141,7 +141,7 @@ def check_queues(setup: Setup) -> Iterator[DesignFinding]:
     yield from _check_event_readers(setup)
 
 
-def _check_event_readers(setup: Setup) -> Iterator[DesignFinding]:
+def _check_event_readers(setup: InspectedSetup) -> Iterator[DesignFinding]:
     if not setup.ledger:
         yield report_unchecked(
             "readers", "The readers of events are known only where the bot runs."

@@ -6,12 +6,17 @@ It is opened only in a repository whose readers may know of the issue that the a
 from dataclasses import replace
 
 from bot.features.claims.discoveries.mark import DiscoveryMark, format_discovery_mark
-from bot.features.claims.inbounds import Kinship, Placement, WorkCalled
+from bot.features.claims.inbounds import DiscoveryPlacement, DiscoveryRelation, WorkCalled
 from bot.frozen import dataclass
 from bot.github.writes.marker import hash_text
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
-from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
@@ -19,8 +24,8 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.feature_tables.claims import Holder
-from bot.state.fold.facts import Fold
+from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import Declaration, State
 from bot.state.pending import PendingAction
@@ -51,7 +56,7 @@ PENDING_LINKS = FeatureTable("unplaced", IssueId, PendingLinks)
 
 
 @dataclass(frozen=True, slots=True)
-class Discovery:
+class FilingIdentity:
     """Identifies how a discovered issue was filed. Both fields are empty if the log has the filing."""
 
     call: str = ""
@@ -60,7 +65,7 @@ class Discovery:
     """The marker of the action that filed the issue."""
 
 
-DISCOVERED_ISSUES = FeatureTable("discovered", IssueId, Discovery)
+DISCOVERED_ISSUES = FeatureTable("discovered", IssueId, FilingIdentity)
 """The table of the discovered issues that have got their links."""
 
 
@@ -68,7 +73,7 @@ DISCOVERED_ISSUES = FeatureTable("discovered", IssueId, Discovery)
 class IssueDiscovered(Fact):
     """The fact that ``by`` files a new issue, which counts against its daily limit."""
 
-    by: Holder
+    by: ClaimHolder
 
 
 @kind("file-issue")
@@ -77,21 +82,21 @@ class FileIssue(Action):
 
     item: IssueId
     """The issue that the agent was working on when it discovered the new one."""
-    by: Holder
+    by: ClaimHolder
     title: TextId
     body: TextId | None
-    placement: Placement | None = None
+    placement: DiscoveryPlacement | None = None
 
     @property
     def repo(self) -> RepoId:
         return self.placement.repo if self.placement else self.item.repo
 
     @property
-    def repositories(self) -> tuple[RepoId, ...]:
+    def required_repositories(self) -> tuple[RepoId, ...]:
         return self.item.repo, self.repo
 
 
-def count_remaining_filings(holder: Holder, state: State, now: Instant) -> int:
+def count_remaining_filings(holder: ClaimHolder, state: State, now: Instant) -> int:
     """Return how many more issues the agent may file now within its daily limit."""
     return MAX_FILED_ISSUES_PER_DAY - sum(
         abs(now - filed_at) < DAY for filed_at in FILING_TIMES.of(state).get(holder.agent, ())
@@ -122,7 +127,7 @@ def _record_links_of_filed_issue(
     new_issue = IssueId(action.repo, filed.number)
     if new_issue.repo not in branch.repositories:
         return
-    DISCOVERED_ISSUES.put(branch, new_issue, Discovery(), index)
+    DISCOVERED_ISSUES.put(branch, new_issue, FilingIdentity(), index)
     if placement is not None:
         links = list_discovery_links(new_issue, action.item, placement.kinship, placement.plan)
         PENDING_LINKS.put(branch, new_issue, PendingLinks(links, placement.provenance), index)
@@ -133,18 +138,18 @@ def _record_links_of_filed_issue(
 
 
 def list_discovery_links(
-    new_issue: IssueId, item: IssueId, kinship: Kinship, plan: IssueId | None
+    new_issue: IssueId, item: IssueId, kinship: DiscoveryRelation, plan: IssueId | None
 ) -> tuple[Link, ...]:
     """Return the links that ``new_issue`` gets, which was discovered during the work on ``item``."""
     link = {
-        Kinship.PART: Link(new_issue, Relation.PART_OF, item),
-        Kinship.BLOCKER: Link(item, Relation.DEPENDS_ON, new_issue),
-        Kinship.RELATED: Link(new_issue, Relation.RELATES, item),
+        DiscoveryRelation.PART: Link(new_issue, Relation.PART_OF, item),
+        DiscoveryRelation.BLOCKER: Link(item, Relation.DEPENDS_ON, new_issue),
+        DiscoveryRelation.RELATED: Link(new_issue, Relation.RELATES, item),
     }[kinship]
     return (link, Link(new_issue, Relation.PART_OF, plan)) if plan else (link,)
 
 
-def _attach_new_issue(task: Task, action: FileIssue, audience: Audience) -> Task:
+def _attach_new_issue(task: WriteTask, action: FileIssue, audience: Audience) -> WriteTask:
     """Return ``task`` with the title and body of the issue to open.
 
     The task gets no text if the issue goes into another repository whose readers may no longer know of the
@@ -179,7 +184,9 @@ def _build_discovery_mark(action: FileIssue, title: str, body: str) -> Discovery
     placement = action.placement
     call_digest = _digest_call(action, title, body)
     if placement is None:
-        return DiscoveryMark(Kinship.RELATED, action.item, None, Permission.TRIAGE, call_digest)
+        return DiscoveryMark(
+            DiscoveryRelation.RELATED, action.item, None, Permission.TRIAGE, call_digest
+        )
     right = placement.provenance.right
     return DiscoveryMark(placement.kinship, action.item, placement.plan, right, call_digest)
 
@@ -203,7 +210,7 @@ def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
     )
 
 
-FOLD = Fold(IssueDiscovered, _fold_issue_discovered)
+FOLD = FactFold(IssueDiscovered, _fold_issue_discovered)
 RECEIPT = ReceiptHandler(FileIssue, _record_links_of_filed_issue)
 LOG_DESCRIPTIONS = (
     LogDescription(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
@@ -212,7 +219,7 @@ LOG_DESCRIPTIONS = (
 WRITE_KIND = WriteKind(
     action=FileIssue,
     target=make_item_target("discovered"),
-    urgency=Urgency.ONCE,
+    urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.TWIN,
     perform=file_issue,
     settle=close_duplicate_issues,

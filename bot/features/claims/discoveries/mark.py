@@ -5,14 +5,14 @@ The line holds what a restored ledger needs to link the issue again. The functio
 
 import re
 
-from bot.features.claims.inbounds import Kinship
+from bot.features.claims.inbounds import DiscoveryRelation
 from bot.frozen import dataclass
 from bot.github.writes.marker import strip_marker
 from bot.vocabulary import IssueId, Permission, RepoId
 
 _ITEM_PATTERN = r"[0-9]{1,15}/[0-9]{1,9}"
 _MARK_PATTERN = re.compile(
-    rf"\n\n<!-- ecos:found ({'|'.join(Kinship)}) ({_ITEM_PATTERN}) ({_ITEM_PATTERN}|-) "
+    rf"\n\n<!-- ecos:found ({'|'.join(DiscoveryRelation)}) ({_ITEM_PATTERN}) ({_ITEM_PATTERN}|-) "
     rf"({'|'.join(Permission.__members__)}) ([0-9a-f]{{20}}) -->\Z"
 )
 
@@ -21,7 +21,7 @@ _MARK_PATTERN = re.compile(
 class DiscoveryMark:
     """The content of the hidden last line of a discovered issue: where it was found, and how it is linked."""
 
-    kinship: Kinship
+    kinship: DiscoveryRelation
     item: IssueId
     """The issue at which it was discovered."""
     plan: IssueId | None
@@ -48,7 +48,9 @@ def parse_discovery_mark(body: str) -> DiscoveryMark | None:
         return None
     kinship, item, plan, right, call = match.groups()
     parent = None if plan == "-" else _parse_item_id(plan)
-    return DiscoveryMark(Kinship(kinship), _parse_item_id(item), parent, Permission[right], call)
+    return DiscoveryMark(
+        DiscoveryRelation(kinship), _parse_item_id(item), parent, Permission[right], call
+    )
 
 
 def _format_item_id(item: IssueId | None) -> str:

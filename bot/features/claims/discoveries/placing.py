@@ -14,9 +14,9 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclared, Origin
+from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.record.payload import Received
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import IssueId
@@ -45,7 +45,7 @@ def declare_pending_links(inbound: Inbound, situation: Situation) -> Decision:
     if (pending := PENDING_LINKS.of(state).get(item)) is None:
         return EMPTY_DECISION
     declared = (
-        LinkDeclared(link, Origin(link.source), pending.provenance, situation.now)
+        LinkAddedByCommand(link, Origin(link.source), pending.provenance, situation.now)
         for link in pending.links
         if _get_other_end(link, item) in state.items
     )
@@ -86,7 +86,7 @@ class PlacingWatcher(FeatureWorker):
         return sorted(item for item in pending if item not in waiting)
 
 
-FOLD = Fold(
+FOLD = FactFold(
     IssuePlaced, lambda branch, fact, index, now: PENDING_LINKS.drop(branch, fact.item, index)
 )
 NEEDS = DecisionNeeds(_list_read_keys)

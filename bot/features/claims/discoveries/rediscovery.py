@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from bot.features.claims.discoveries.filing import (
     DISCOVERED_ISSUES,
-    Discovery,
     FileIssue,
+    FilingIdentity,
     list_discovery_links,
 )
 from bot.features.claims.discoveries.mark import DiscoveryMark, parse_discovery_mark
@@ -20,9 +20,9 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import LinkDeclared, Origin, Provenance
+from bot.record.link import LinkAddedByCommand, Origin, Provenance
 from bot.record.payload import Received
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -44,7 +44,7 @@ class DiscoveryRecognised(Fact):
     """The fact that the discovered issue ``item`` was recognised by its mark, and has its links again."""
 
     item: IssueId
-    discovery: Discovery
+    discovery: FilingIdentity
 
 
 class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
@@ -101,13 +101,13 @@ def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
     right = Permission.TRIAGE if mark.right.is_at_least(Permission.TRIAGE) else mark.right
     provenance = Provenance(situation.own_user, "ecos", right)
     declared = (
-        LinkDeclared(link, Origin(link.source), provenance, situation.now)
+        LinkAddedByCommand(link, Origin(link.source), provenance, situation.now)
         for link in list_discovery_links(new_issue, mark.item, mark.kinship, mark.plan)
         if link.source != link.target
         if link.source in state.items and link.target.repo in state.repositories
         if may_readers_know(state, link.target.repo, link.source.repo)
     )
-    discovery = Discovery(mark.call, inbound.marker)
+    discovery = FilingIdentity(mark.call, inbound.marker)
     return Decision((*declared, DiscoveryRecognised(new_issue, discovery)))
 
 
@@ -122,7 +122,7 @@ def _fold_discovery_recognised(
     DISCOVERED_ISSUES.put(branch, fact.item, fact.discovery, index)
 
 
-FOLD = Fold(DiscoveryRecognised, _fold_discovery_recognised)
+FOLD = FactFold(DiscoveryRecognised, _fold_discovery_recognised)
 NEEDS = DecisionNeeds(_list_read_keys)
 LOG_DESCRIPTIONS = (
     LogDescription(

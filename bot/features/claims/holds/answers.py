@@ -24,7 +24,7 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.record.fact import DELETED_TEXT_TIME, Fact, OperatorAnswered
+from bot.record.fact import DELETED_TEXT_TIME, Fact, TerminalCommandAnswered
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import Origin
 from bot.record.message import MistakeKind, MistakeNoted
@@ -33,13 +33,13 @@ from bot.state.events import get_item_state
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.holds import (
     QUESTIONS,
-    Question,
+    AgentQuestion,
     QuestionAnswer,
     find_open_question,
     find_unsettled_question,
 )
 from bot.state.model import State
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import ItemState, Permission
 
 
@@ -83,12 +83,12 @@ def _decide_dashboard_answer(form: AnswerSubmitted, situation: Situation) -> Dec
     right = build_submitter_provenance(form.by, item.repo, situation).right
     if not (_is_person(form.by, situation.known) and right.is_at_least(Permission.TRIAGE)):
         refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
-        return Decision((OperatorAnswered((refusal,)),))
+        return Decision((TerminalCommandAnswered((refusal,)),))
     if question is None or question.not_planned or question.text != form.question:
-        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text))
     posted = decide_reply(item, AnswerPosted(form.by.login, form.text), situation)
-    return Decision((answered, LapsesCleared(item), OperatorAnswered(()))) + posted
+    return Decision((answered, LapsesCleared(item), TerminalCommandAnswered(()))) + posted
 
 
 def _may_be_answer(written: CommentWritten, state: State) -> bool:
@@ -108,7 +108,7 @@ def _may_be_answer(written: CommentWritten, state: State) -> bool:
     )
 
 
-def _is_ended_by_command_in_comment(question: Question, situation: Situation) -> bool:
+def _is_ended_by_command_in_comment(question: AgentQuestion, situation: Situation) -> bool:
     """Return whether a command in the comment that is being decided has just ended the hold of ``question``.
 
     The comment's other lines still count as the answer.
@@ -158,7 +158,7 @@ def _may_writers_answer(written: CommentWritten, situation: Situation) -> bool:
     )
 
 
-def _is_after_question(comment: CommentSnapshot, question: Question) -> bool:
+def _is_after_question(comment: CommentSnapshot, question: AgentQuestion) -> bool:
     """Return whether ``comment`` was written after ``question``.
 
     Comment ids are compared if possible, since GitHub's ids grow. GitHub's clock may differ from ours, and
@@ -176,7 +176,7 @@ def _list_comment_writers(written: CommentWritten) -> tuple[Actor, ...]:
 
 
 def _evaluate_comment_as_answer(
-    written: CommentWritten, question: Question, situation: Situation
+    written: CommentWritten, question: AgentQuestion, situation: Situation
 ) -> Iterator[Fact]:
     """Yield the facts that make the comment the answer to ``question``, update that answer, or withdraw it."""
     item = written.item.id
@@ -215,7 +215,7 @@ def _is_person(writer: Actor, state: State) -> bool:
 
 
 def _evaluate_deleted_comment(
-    deleted: CommentDeleted, question: Question, situation: Situation
+    deleted: CommentDeleted, question: AgentQuestion, situation: Situation
 ) -> Iterator[Fact]:
     """Yield the facts for a deleted comment: deleting the answer withdraws it, and deleting the question ends
     the hold.
@@ -233,7 +233,7 @@ def _evaluate_deleted_comment(
 
 
 def _withdraw_answer(
-    inbound: CommentWritten | CommentDeleted, question: Question
+    inbound: CommentWritten | CommentDeleted, question: AgentQuestion
 ) -> Iterator[Fact]:
     """Yield the fact that removes the answer of ``question``, if it has one.
 
@@ -263,9 +263,9 @@ async def _count_comment_lines(request: GatherRequest, fetcher: GatherSources) -
         return (), ()
     if (body := written.comment.body) is None:
         return (), ()
-    content = (await fetcher.read_texts(TextRequest((body,), (), build_grammar()))).contents.get(
-        body, ""
-    )
+    content = (
+        await fetcher.read_texts(TextRequest((body,), (), build_grammar_settings()))
+    ).contents.get(body, "")
     return (LinesCounted(sum(bool(line.strip()) for line in content.splitlines())),), ()
 
 

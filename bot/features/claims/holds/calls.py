@@ -13,16 +13,16 @@ from bot.features.claims.hold_facts import (
     QuestionAsked,
     QuestionPosted,
 )
-from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.rules import evaluate_work_call
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
-from bot.record.fact import Fact, OperatorAnswered
+from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.record.link import Link, LinkDeclared, Origin
+from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.keys import make_item_key
@@ -30,8 +30,8 @@ from bot.state.model import State
 from bot.state.visibility import may_link_items
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.graph import find_reachable
-from bot.work.status import Work
-from bot.work.status_inputs import find_status_inputs
+from bot.work.status import WorkModel
+from bot.work.status_inputs import find_items_to_read_for_status
 
 MAX_ITEMS_READ_FOR_CYCLE = 500
 """The maximum number of items that a decision reads to find a dependency cycle.
@@ -48,20 +48,20 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     release_outcome = evaluate_release(inbound, state, situation.now)
     if isinstance(release_outcome, WorkRefused):
-        return Decision((OperatorAnswered((release_outcome,)),))
+        return Decision((TerminalCommandAnswered((release_outcome,)),))
     if isinstance(inbound, AskCalled):
         question_fact = QuestionAsked(item, inbound.by, inbound.text, inbound.not_planned)
         post = QuestionPosted(inbound.by, inbound.text, inbound.notified, inbound.not_planned)
         return Decision(
-            (*release_outcome, question_fact, OperatorAnswered(())), (Reply(item, (post,)),)
+            (*release_outcome, question_fact, TerminalCommandAnswered(())), (Reply(item, (post,)),)
         )
     if not may_link_items(state, item, inbound.blocker):
-        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if would_create_cycle(item, inbound.blocker, _build_callers_work_view(inbound, state)):
-        return Decision((OperatorAnswered((CycleRefused(item, inbound.blocker),)),))
+        return Decision((TerminalCommandAnswered((CycleRefused(item, inbound.blocker),)),))
     link = Link(item, Relation.DEPENDS_ON, inbound.blocker)
-    declared = LinkDeclared(link, Origin(item), inbound.provenance, situation.now)
-    return Decision((*release_outcome, declared, OperatorAnswered(())))
+    declared = LinkAddedByCommand(link, Origin(item), inbound.provenance, situation.now)
+    return Decision((*release_outcome, declared, TerminalCommandAnswered(())))
 
 
 def evaluate_release(
@@ -74,10 +74,10 @@ def evaluate_release(
 def build_release_call(call: BlockCalled | AskCalled) -> WorkCalled:
     """Return the call that releases the claim because the issue waits, as ``block`` and ``ask`` imply."""
     note = call.text if isinstance(call, BlockCalled) else None
-    return WorkCalled(call.item, Verb.RELEASE, call.by, call.token, text=note, waits=True)
+    return WorkCalled(call.item, WorkCallVerb.RELEASE, call.by, call.token, text=note, waits=True)
 
 
-def would_create_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:
+def would_create_cycle(item: IssueId, blocker: IssueId, work: WorkModel) -> bool:
     """Return whether making ``item`` depend on ``blocker`` would create a cycle.
 
     It would if ``blocker`` waits for ``item``, or for a part of ``item`` that would inherit the dependency.
@@ -89,9 +89,9 @@ def would_create_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:
     )
 
 
-def _build_callers_work_view(call: BlockCalled, state: State) -> Work:
+def _build_callers_work_view(call: BlockCalled, state: State) -> WorkModel:
     """Return the model of work, limited to the repositories that the caller may see."""
-    return Work(state, frozenset(call.sees).__contains__)
+    return WorkModel(state, frozenset(call.sees).__contains__)
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -103,7 +103,9 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         )
         items = (inbound.blocker, *islice(awaited, MAX_ITEMS_READ_FOR_CYCLE))
         inputs = dict.fromkeys(
-            input_item for item in items for input_item in find_status_inputs(item, state)
+            input_item
+            for item in items
+            for input_item in find_items_to_read_for_status(item, state)
         )
         yield from map(make_item_key, islice(inputs, MAX_ITEMS_READ_FOR_CYCLE))
 

@@ -9,17 +9,27 @@ from dataclasses import replace
 from bot.features.claims.holds.texts import TEXTS
 from bot.github.own.question_comment import mark_question_ended
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.classify import (
+    CallSuccess,
+    PermanentRefusal,
+    postpone_or_give_up,
+    send_and_classify,
+)
 from bot.github.writes.marker import hash_text, strip_marker
 from bot.github.writes.own_comments import build_comment_path, parse_comment
-from bot.github.writes.task import Performed, Task, WriteResult
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
-from bot.record.detail import Details, WriteDetail
+from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
@@ -37,7 +47,7 @@ class EndQuestion(Action):
 
 
 @kind("question-ended")
-class QuestionEnded(WriteDetail):
+class QuestionEnded(WriteOutcomeDetail):
     """Records that the comment with a question was edited to say that its hold has ended."""
 
     was: str
@@ -59,11 +69,11 @@ def list_question_end_edits(
             yield EndQuestion(item, question.comment, answer.login if answer else "")
 
 
-def _attach_hold_ended_text(task: Task, action: EndQuestion, audience: Audience) -> Task:
+def _attach_hold_ended_text(task: WriteTask, action: EndQuestion, audience: Audience) -> WriteTask:
     return replace(task, text=str(TEXTS[audience.language].hold_ended(login=action.login)))
 
 
-async def _edit_question_comment(task: Task) -> WriteResult:
+async def _edit_question_comment(task: WriteTask) -> WriteResult:
     """Replace the last line of the question's comment with the notice that the hold has ended.
 
     A comment that was deleted or reworded is left as it is.
@@ -72,28 +82,28 @@ async def _edit_question_comment(task: Task) -> WriteResult:
     comment = task.action.comment
     path = build_comment_path(task, comment)
     response = await send_and_classify(task, Call(task.installation, "GET", path), parse_comment)
-    if isinstance(response, Success):
+    if isinstance(response, CallSuccess):
         current = response.body
         body = mark_question_ended(current.body, task.text or "")
         if body is None or current.author != task.me:
-            return Performed(response.status, already=True)
+            return WritePerformed(response.status, already=True)
         response = await send_and_classify(
             task, Call(task.installation, "PATCH", path, body={"body": body})
         )
-        if isinstance(response, Success):
+        if isinstance(response, CallSuccess):
             details = Details(QuestionEnded(hash_text(strip_marker(current.body))))
-            return Performed(
+            return WritePerformed(
                 response.status, comment, hash_text(strip_marker(body)), details=details
             )
-    if isinstance(response, Denied) and response.status in (404, 410):
-        return Performed(response.status, already=True)
+    if isinstance(response, PermanentRefusal) and response.status in (404, 410):
+        return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)
 
 
 WRITE_KIND = WriteKind(
     action=EndQuestion,
     target=make_item_target("questions"),
-    urgency=Urgency.ONCE,
+    urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.NONE,
     perform=_edit_question_comment,
     describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from bot.features.claims.hold_facts import QuestionAnswered
 from bot.record.comment import build_comment_anchor
 from bot.record.payload import Decided
-from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.events import Change, EventSource, Scalar, StateTransition
 from bot.state.feature_tables.holds import find_open_question
 
 CLAIM_ANSWERED_EVENT = "claim.answered"
 
 
-def _list_answer_events(transition: Transition) -> Iterator[Change]:
+def _list_answer_events(transition: StateTransition) -> Iterator[Change]:
     facts = transition.payload.facts if isinstance(transition.payload, Decided) else ()
     answers = {fact.item: fact.answer for fact in facts if isinstance(fact, QuestionAnswered)}
     for item, answer in answers.items():

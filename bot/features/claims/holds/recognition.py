@@ -24,10 +24,10 @@ from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.kind import Fact
 from bot.record.text import Place, make_salted_text
-from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.model import State
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import ItemKind, ItemState
 
 
@@ -76,7 +76,7 @@ async def _read_own_comment(request: GatherRequest, fetcher: GatherSources) -> G
     questions = QUESTIONS.of(request.state).get(item.id, ())
     unposted = [question.text for question in questions if question.comment is None]
     contents = (
-        await fetcher.read_texts(TextRequest((body, *unposted), (), build_grammar()))
+        await fetcher.read_texts(TextRequest((body, *unposted), (), build_grammar_settings()))
     ).contents
     place = Place(item.id.repo, item.id.number)
 
@@ -88,7 +88,7 @@ async def _read_own_comment(request: GatherRequest, fetcher: GatherSources) -> G
         if any(_is_same_question_text(contents.get(text), question) for text in unposted):
             return (), ()
         text = make_salted_text(question.words, request.salt(), place)
-        asker = Holder(question.agent, question.login) if question.agent else TERMINAL_HOLDER
+        asker = ClaimHolder(question.agent, question.login) if question.agent else TERMINAL_HOLDER
         return (QuestionRead(asker, text.id, question.not_planned), *ended), (text,)
 
     answer = read_answer(contents.get(body, ""))

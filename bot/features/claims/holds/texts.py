@@ -3,7 +3,7 @@
 from bot.features.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.text.escape import escape_for_github
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import TextId
@@ -18,7 +18,7 @@ def _render_quote(text: TextId | None, audience: Audience) -> Markdown:
     return Markdown("\n".join(lines))
 
 
-def _render_holder_name(holder: Holder, audience: Audience) -> Markdown:
+def _render_holder_name(holder: ClaimHolder, audience: Audience) -> Markdown:
     agent = "" if holder.is_same_agent_or_person(TERMINAL_HOLDER) else holder.agent
     return TEXTS[audience.language].who(agent=agent, login=holder.login)
 

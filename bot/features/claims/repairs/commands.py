@@ -10,7 +10,7 @@ from typing import ClassVar
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_remark_argument
-from bot.commands.command import Command, Remark
+from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.claims.repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.claims.repairs.facts import RepairNoted
@@ -39,25 +39,25 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.record.detail import Detail
-from bot.record.inbound import CommandSubmitted, OperatorSpoke
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.observed import Hindrance
+from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
-from bot.state.feature_tables.claims import Holder, find_closing_items
+from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.repairs import (
-    Flaw,
     RepairInstruction,
+    RepairReason,
     Request,
     find_issue_for_repair,
     get_repair_state,
     is_agent_pull,
 )
 from bot.state.model import State
-from bot.text.mentions import Mention
+from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission
 
@@ -70,13 +70,13 @@ MAX_WISHES_PER_PULL = 20
 class Repair(Command):
     """The command ``/ecos repair``, which asks an agent to work on its pull request again."""
 
-    target: Mention | None = None
-    wish: Remark | None = None
+    target: ItemMention | None = None
+    wish: CommandText | None = None
     """The instructions for the agent, if any."""
 
 
 @kind("wish-typed")
-class WishTyped(Detail):
+class WishTyped(FeatureDetail):
     """The instructions for a repair that were typed in ``ecos repair ITEM WORDS`` or on the dashboard.
 
     They are stored as a text of their own, since no comment contains them.
@@ -161,7 +161,9 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     wish = _find_wish(command, pull, speaker, situation)
     request = Request(f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent)
     repair = get_repair_state(pull, state)
-    other_requests = [earlier for earlier in repair.requests if earlier.flaw is not Flaw.ASKED]
+    other_requests = [
+        earlier for earlier in repair.requests if earlier.flaw is not RepairReason.ASKED
+    ]
     with_wishes = [earlier for earlier in repair.requests if earlier.wish][-MAX_WISHES_PER_PULL:]
     repair = replace(repair, requests=(*other_requests, *with_wishes, request))
     if by_agent:
@@ -186,7 +188,7 @@ def _find_wish(
     Those that are written on the pull request are not stored, since the agent reads them there anyway.
     """
     if typed := situation.observed.details.get(WishTyped):
-        return RepairInstruction(Holder(login=speaker.provenance.login), typed.words)
+        return RepairInstruction(ClaimHolder(login=speaker.provenance.login), typed.words)
     if command.wish is None or speaker.origin is None or speaker.origin.item == pull:
         return None
     words = Span(speaker.text, command.wish.start, command.wish.end)
@@ -198,9 +200,9 @@ async def _store_typed_wish(request: GatherRequest, fetcher: GatherSources) -> G
 
     The stored text is erased together with the item that it is about.
     """
-    if isinstance(request.inbound, CommandSubmitted) and request.inbound.remark:
+    if isinstance(request.inbound, DashboardCommandSubmitted) and request.inbound.remark:
         return (WishTyped(request.inbound.remark),), ()
-    if not isinstance(request.inbound, OperatorSpoke):
+    if not isinstance(request.inbound, TerminalCommandSubmitted):
         return (), ()
     for command, _ in request.commands:
         if not isinstance(command, Repair) or command.wish is None:
@@ -248,7 +250,9 @@ COMMAND_HANDLER = CommandHandler(
     _list_read_keys,
     lambda command, *place: find_other_repository(command.target, *place),
     in_order=True,
-    subject=lambda command: CommandSubject((command.target,), (Hindrance.CLOSED, Hindrance.PUSHED)),
+    subject=lambda command: CommandSubject(
+        (command.target,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.PUSHED)
+    ),
 )
 NEEDS = DecisionNeeds(lambda *_: (), ask=_store_typed_wish)
 MESSAGE_RENDERERS = (

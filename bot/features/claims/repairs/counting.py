@@ -18,7 +18,7 @@ from bot.state.feature_tables.ci_runs import (
     list_head_runs,
 )
 from bot.state.feature_tables.repairs import (
-    Flaw,
+    RepairReason,
     RepairState,
     find_issue_for_repair,
     get_repair_state,
@@ -45,7 +45,9 @@ class Count:
 
 def count_new_repair(repair: RepairState, pull: IssueId, state: State) -> RepairState:
     """Return ``repair`` with one more attempt counted, and with a record of what would prove that attempt's success."""
-    has_failed_checks = any(cause.flaw is Flaw.FAILED for cause in list_repair_causes(pull, state))
+    has_failed_checks = any(
+        cause.flaw is RepairReason.FAILED for cause in list_repair_causes(pull, state)
+    )
     is_agents_request = any(request.by_agent for request in list_open_repair_requests(pull, state))
     is_excusable = not (has_failed_checks or is_agents_request)
     failed_checks = {run.workflow for run in list_failed_head_runs(pull, state)}
@@ -100,7 +102,7 @@ def _is_base_newly_fixed(pull: IssueId, state: State) -> bool:
     """Return whether a failure has newly turned out to be the base's, so that earlier repairs could not succeed."""
     handed_causes = get_repair_state(pull, state).handed
     return any(
-        cause.flaw is Flaw.BASE_FIXED and cause.key not in handed_causes
+        cause.flaw is RepairReason.BASE_FIXED and cause.key not in handed_causes
         for cause in list_repair_causes(pull, state)
     )
 

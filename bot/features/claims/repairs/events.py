@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.record.payload import Decided
-from bot.state.events import Change, EventSource, Transition
+from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.ci_runs import RunObserved
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, list_repair_causes
@@ -15,7 +15,7 @@ from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, lis
 REPAIR_NEEDED_EVENT = "repair.needed"
 
 
-def _list_repair_events(transition: Transition) -> Iterator[Change]:
+def _list_repair_events(transition: StateTransition) -> Iterator[Change]:
     if not REPAIRS.of(transition.after) or not isinstance(transition.payload, Decided):
         return
     facts = (

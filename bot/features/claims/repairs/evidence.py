@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from bot.api.result_truncation import MIN_CUT_TEXT_LENGTH
 from bot.features.claims.repairs.rows import FailedCheck, ReviewRow
-from bot.github.evidence.failures import Annotation, CiFailure
+from bot.github.evidence.failures import CiFailure, DetailedAnnotation
 from bot.github.evidence.job_log import GAP_MARKER, clean_output, shorten_log
 from bot.github.feedback import LineComment
 from bot.text.hidden_text import (
@@ -69,7 +69,7 @@ def _describe_failed_check(failure: CiFailure, pull: str, size: int) -> FailedCh
     return row
 
 
-def _format_annotations(annotations: Sequence[Annotation]) -> str:
+def _format_annotations(annotations: Sequence[DetailedAnnotation]) -> str:
     """Return the distinct failures and warnings among ``annotations`` as one text, failures first."""
     lines = [
         _format_annotation(annotation)
@@ -80,7 +80,7 @@ def _format_annotations(annotations: Sequence[Annotation]) -> str:
     return "\n".join(dict.fromkeys(lines))
 
 
-def _format_annotation(annotation: Annotation) -> str:
+def _format_annotation(annotation: DetailedAnnotation) -> str:
     # GitHub Actions uses the path ".github" for annotations that are about no file.
     location = annotation.path if annotation.path != ".github" else None
     if location and annotation.start_line:

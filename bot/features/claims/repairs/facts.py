@@ -7,7 +7,7 @@ from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS, RepairState
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -85,9 +85,9 @@ def _describe_repair_noted(fact: RepairNoted, log: LogFormatter) -> str:
 
 
 FOLDS = (
-    Fold(RepairNoted, _fold_repair_noted),
-    Fold(RepairBegun, _fold_repair_begun),
-    Fold(TurnsRecounted, _fold_turns_recounted),
+    FactFold(RepairNoted, _fold_repair_noted),
+    FactFold(RepairBegun, _fold_repair_begun),
+    FactFold(TurnsRecounted, _fold_turns_recounted),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(

@@ -7,7 +7,7 @@ causes are gone. The functions are pure.
 from bot.features.claims.barriers import BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed
 from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.messages import Reason
+from bot.features.claims.messages import WorkRefusalReason
 from bot.features.claims.repairs.counting import (
     build_count_facts,
     count_failed_repairs,
@@ -21,12 +21,12 @@ from bot.state.feature_tables.attempts import is_claimed_by_runner
 from bot.state.feature_tables.claims import (
     CLAIMS,
     TERMINAL_HOLDER,
+    ClaimHolder,
     ClaimStage,
-    Holder,
     get_stored_marks,
 )
 from bot.state.feature_tables.repairs import (
-    Flaw,
+    RepairReason,
     Request,
     find_pull_to_repair,
     get_repair_state,
@@ -38,7 +38,7 @@ from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
 
 
-def has_repair_priority(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool:
+def has_repair_priority(holder: ClaimHolder, item: IssueId, pull: IssueId, state: State) -> bool:
     """Return whether the repair of ``pull`` goes to ``holder`` before any other agent.
 
     The slots of runners are interchangeable in this.
@@ -54,7 +54,7 @@ def has_repair_priority(holder: Holder, item: IssueId, pull: IssueId, state: Sta
 
 
 def may_take_repair(
-    holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant
+    holder: ClaimHolder, item: IssueId, pull: IssueId, state: State, now: Instant
 ) -> bool:
     """Return whether ``holder`` may take the repair of ``pull`` now.
 
@@ -85,14 +85,14 @@ def may_take_repair(
 
 def begin_repair(
     call: WorkCalled, lasting: Duration, state: State, now: Instant
-) -> tuple[Fact, ...] | Reason:
+) -> tuple[Fact, ...] | WorkRefusalReason:
     """Return the facts of a claim for the repair of the call's pull request, or the reason for refusing it."""
     item = call.item
     pull = find_pull_to_repair(call.item, state)
     if pull is None or pull != call.pull:
-        return Reason.NOT_READY
+        return WorkRefusalReason.NOT_READY
     if not may_take_repair(call.by, item, pull, state, now):
-        return Reason.TAKEN
+        return WorkRefusalReason.TAKEN
     count = count_failed_repairs(pull, state)
     claim = CLAIMS.of(state).get(item)
     repair = count_new_repair(count.repair, pull, state)
@@ -144,7 +144,7 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """
     repair = get_repair_state(pull, state)
     request_keys = {
-        request.key for request in repair.requests if request.flaw is not Flaw.CONFLICTS
+        request.key for request in repair.requests if request.flaw is not RepairReason.CONFLICTS
     }
     unanswered = request_keys.intersection(repair.handed)
     if not unanswered:

@@ -10,8 +10,8 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import split_comment_id
-from bot.record.fact import Fact, OperatorAnswered
-from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
+from bot.record.fact import Fact, TerminalCommandAnswered
+from bot.record.inbound import CommentWritten, Inbound, ItemPollDue, ItemWritten, ReviewDismissed
 from bot.record.snapshots import Actor, ItemSnapshot, Verdict
 from bot.state.feature_tables.agents import find_agent_by_bot_login, is_registered_bot
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -20,7 +20,7 @@ from bot.state.feature_tables.claims import CLAIMS, find_closing_items, list_iss
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.repairs import (
     REPAIRS,
-    Flaw,
+    RepairReason,
     RepairState,
     Request,
     find_issue_for_repair,
@@ -53,13 +53,13 @@ def track_repairs(inbound: Inbound, situation: Situation) -> Decision:
         elif after != before:
             facts.append(RepairNoted(pull, after))
     if isinstance(inbound, ConflictSeen):
-        return Decision((*facts, OperatorAnswered(())))
+        return Decision((*facts, TerminalCommandAnswered(())))
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
 def _has_new_change_request_from_person(before: RepairState, after: RepairState) -> bool:
     earlier_keys = {request.key for request in before.requests}
-    reviews = (request for request in after.requests if request.flaw is Flaw.CHANGES)
+    reviews = (request for request in after.requests if request.flaw is RepairReason.CHANGES)
     return any(request.key not in earlier_keys and not request.by_agent for request in reviews)
 
 
@@ -77,7 +77,7 @@ def _list_affected_pulls(inbound: Inbound, state: State) -> list[IssueId]:
         case CommentWritten() | ItemWritten():
             is_pull = inbound.item.kind is ItemKind.PULL_REQUEST
             pulls = [inbound.item.id] if is_pull else []
-        case ReviewDismissed() | LookDue() | ConflictSeen() | RecountDue():
+        case ReviewDismissed() | ItemPollDue() | ConflictSeen() | RecountDue():
             pulls = [inbound.item]
         case ClaimDue() | WorkCalled():
             pulls = [*find_closing_items(inbound.item, state)]
@@ -121,8 +121,10 @@ def _apply_inbound_to_repair(
     """Return ``repair`` updated with the merge conflict, review, dismissal or push that ``inbound`` reports."""
     match inbound:
         case ConflictSeen(pull_id, commit) if commit == situation.known.heads.get(pull_id):
-            conflict = Request(f"{Flaw.CONFLICTS}:{commit}", situation.now, (commit,))
-            others = (request for request in repair.requests if request.flaw is not Flaw.CONFLICTS)
+            conflict = Request(f"{RepairReason.CONFLICTS}:{commit}", situation.now, (commit,))
+            others = (
+                request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS
+            )
             return replace(repair, requests=(*others, conflict))
         case ReviewDismissed(_, _, review, reviewer):
             return _apply_verdict(repair, reviewer, review, Verdict.DISMISSED)

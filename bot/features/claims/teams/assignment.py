@@ -11,13 +11,13 @@ from bot.features.claims.teams.fit import (
     validate_and_sort_input,
 )
 from bot.features.claims.teams.model import (
-    Algorithm,
-    Assignment,
+    AssignableTask,
+    AssignableWorker,
+    AssignmentAlgorithm,
+    AssignmentResult,
     Match,
-    Task,
-    Unassigned,
     UnassignedReason,
-    Worker,
+    UnassignedTask,
 )
 
 
@@ -28,11 +28,13 @@ class AssignmentProblem:
     UserMistake for invalid input.
     """
 
-    def __init__(self, workers: Sequence[Worker], tasks: Sequence[Task]) -> None:
+    def __init__(
+        self, workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]
+    ) -> None:
         self.workers, self.tasks = validate_and_sort_input(workers, tasks)
         self.fit_matrix = compute_fit_matrix(self.workers, self.tasks)
 
-    def solve_greedily(self) -> Assignment:
+    def solve_greedily(self) -> AssignmentResult:
         """Assign the tasks greedily: rank by rank, and within a rank the best fits first.
 
         A tie is broken so that an existing offer is kept, or else so that capacity is left for later tasks.
@@ -70,7 +72,7 @@ class AssignmentProblem:
                 load[worker_by_task[task_index]] += 1
                 if task_index in offered_worker_by_task:
                     pending_offers[offered_worker_by_task[task_index]] -= 1
-        return self.build_assignment(worker_by_task, Algorithm.GREEDY)
+        return self.build_assignment(worker_by_task, AssignmentAlgorithm.GREEDY)
 
     def build_solver_input(self) -> tuple[list[list[int]], list[int], list[int]]:
         """Return the gains, capacities and loads that the solver works with.
@@ -117,7 +119,9 @@ class AssignmentProblem:
             for worker_index, task_count in Counter(worker_by_task.values()).items()
         )
 
-    def build_assignment(self, worker_by_task: dict[int, int], algorithm: Algorithm) -> Assignment:
+    def build_assignment(
+        self, worker_by_task: dict[int, int], algorithm: AssignmentAlgorithm
+    ) -> AssignmentResult:
         """Return the assignment by names, with a reason for each task that got no worker.
 
         ``worker_by_task`` maps the index of each task that has a worker to the index of that worker.
@@ -131,11 +135,11 @@ class AssignmentProblem:
             for task_index, worker_index in sorted(worker_by_task.items())
         )
         unassigned = tuple(
-            Unassigned(task.name, self._find_unassigned_reason(task_index))
+            UnassignedTask(task.name, self._find_unassigned_reason(task_index))
             for task_index, task in enumerate(self.tasks)
             if task_index not in worker_by_task
         )
-        return Assignment(matches, unassigned, algorithm)
+        return AssignmentResult(matches, unassigned, algorithm)
 
     def _find_unassigned_reason(self, task_index: int) -> UnassignedReason:
         if any(self.fit_matrix[task_index]):

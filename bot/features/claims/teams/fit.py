@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from bot.errors import UserMistake
-from bot.features.claims.teams.model import Task, Worker
+from bot.features.claims.teams.model import AssignableTask, AssignableWorker
 
 MAX_FIT = 1000
 """The value of a perfect fit. Fits are whole numbers, so that ties are exact."""
@@ -14,8 +14,8 @@ MAX_SKILLS = 200
 
 
 def validate_and_sort_input(
-    workers: Sequence[Worker], tasks: Sequence[Task]
-) -> tuple[list[Worker], list[Task]]:
+    workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]
+) -> tuple[list[AssignableWorker], list[AssignableTask]]:
     """Return the workers sorted by name, and the tasks sorted by rank and name.
 
     Raises UserMistake if there are too many, if a name occurs twice, or if a skill level is out of range.
@@ -39,18 +39,20 @@ def validate_and_sort_input(
     )
 
 
-def has_access(worker: Worker, task: Task) -> bool:
+def has_access(worker: AssignableWorker, task: AssignableTask) -> bool:
     return worker.repositories is None or task.repository in worker.repositories
 
 
-def scale_skill_levels(worker: Worker) -> dict[str, int]:
+def scale_skill_levels(worker: AssignableWorker) -> dict[str, int]:
     """Return the worker's skills with their levels as whole numbers from 1 to :data:`MAX_FIT`."""
     return {
         skill: max(1, round(MAX_FIT * level)) for skill, level in worker.skills.items() if level
     }
 
 
-def compute_fit_matrix(workers: Sequence[Worker], tasks: Sequence[Task]) -> list[list[int]]:
+def compute_fit_matrix(
+    workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]
+) -> list[list[int]]:
     """Return the fit of each worker for each task, with one row for each task.
 
     A fit is the worker's mean level in the task's skills, rounded up. It is 0 if the worker cannot take the

@@ -11,7 +11,14 @@ from dataclasses import astuple, replace
 from itertools import accumulate
 
 from bot.errors import UserMistake
-from bot.features.claims.teams.model import Distances, Mix, Task, Team, TeamCriteria, Worker
+from bot.features.claims.teams.model import (
+    AssignableTask,
+    AssignableWorker,
+    Distances,
+    Team,
+    TeamCriteria,
+    TeamGoal,
+)
 from bot.features.claims.teams.score import CandidateGroup, TeamScorer
 
 MAX_FIT_BOUND_ROUNDS = 60
@@ -112,8 +119,8 @@ MAX_WEIGHT = 1000
 
 
 def form_team(
-    workers: Sequence[Worker],
-    tasks: Sequence[Task],
+    workers: Sequence[AssignableWorker],
+    tasks: Sequence[AssignableTask],
     distances: Distances,
     criteria: TeamCriteria,
     exhaustive_budget: int | None = None,
@@ -128,7 +135,7 @@ def form_team(
         raise UserMistake(f"give weights from 0 to {MAX_WEIGHT}")
     if criteria.size is not None and criteria.size < 1:
         raise UserMistake("give a size of 1 or more, or optimal")
-    if criteria.mix is Mix.SPECIALISED:
+    if criteria.mix is TeamGoal.SPECIALISED:
         weights = replace(weights, diversity=0.0)
     scorer = TeamScorer(workers, tasks, distances, weights)
     if not scorer.candidate_names:
@@ -151,7 +158,7 @@ class _TeamSearch:
         self._scorer = scorer
         self._candidate_count = count = len(scorer.candidate_names)
         self._allowed_sizes = [min(criteria.size, count)] if criteria.size else range(1, count + 1)
-        self._prefers_smallest = criteria.mix is Mix.COVERING
+        self._prefers_smallest = criteria.mix is TeamGoal.COVERING
 
     def search_locally(self) -> CandidateGroup:
         """Grow a team from each of the best candidates, then add, drop or swap a member while that helps."""

@@ -5,11 +5,11 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Annotated, TypedDict
 
-from bot.api.arguments import Option
+from bot.api.arguments import CommandLineOption
 
 
 @dataclass(frozen=True, slots=True)
-class Worker:
+class AssignableWorker:
     """An agent or a person to whom tasks can be assigned."""
 
     name: str
@@ -24,7 +24,7 @@ class Worker:
 
 
 @dataclass(frozen=True, slots=True)
-class Task:
+class AssignableTask:
     """A piece of work that can be assigned to a worker."""
 
     name: str
@@ -47,7 +47,7 @@ It is enough to give the distances of neighbours, since longer paths are compute
 
 
 @dataclass(frozen=True, slots=True)
-class Weights:
+class TeamScoreWeights:
     """The weights of the terms in a team's score."""
 
     diversity: float = 0.8
@@ -57,7 +57,7 @@ class Weights:
     """The penalty for each member of the team."""
 
 
-class Mix(StrEnum):
+class TeamGoal(StrEnum):
     """The goal by which the best team is chosen."""
 
     DIVERSE = "diverse"
@@ -72,10 +72,10 @@ class Mix(StrEnum):
 class TeamCriteria:
     """The goal, size and weights by which a team is formed."""
 
-    mix: Mix = Mix.DIVERSE
+    mix: TeamGoal = TeamGoal.DIVERSE
     size: int | None = None
     """The number of members, or None for the optimal number. If there are fewer candidates, the team has them all."""
-    weights: Weights = Weights()
+    weights: TeamScoreWeights = TeamScoreWeights()
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +100,7 @@ class Team:
     """The score's term for the cost of communication, from 0 to 1."""
     fit: float = 0.0
     """The score's term for how well the members fit the tasks, from 0 to 1."""
-    weights: Weights = Weights()
+    weights: TeamScoreWeights = TeamScoreWeights()
     """The weights that were used to compute ``score``."""
     score: float = 0.0
     exact: bool = True
@@ -113,7 +113,7 @@ class Team:
     """A lower bound on the number of members of the best possible team."""
 
 
-class Algorithm(StrEnum):
+class AssignmentAlgorithm(StrEnum):
     HUNGARIAN = "hungarian"
     GREEDY = "greedy"
 
@@ -138,7 +138,7 @@ class Match:
 
 
 @dataclass(frozen=True, slots=True)
-class Unassigned:
+class UnassignedTask:
     """A task that got no worker, with the reason."""
 
     task: str
@@ -146,12 +146,12 @@ class Unassigned:
 
 
 @dataclass(frozen=True, slots=True)
-class Assignment:
+class AssignmentResult:
     """The result of assigning tasks to workers. The tasks are listed in the order of their rank."""
 
     matches: tuple[Match, ...]
-    unassigned: tuple[Unassigned, ...]
-    algorithm: Algorithm
+    unassigned: tuple[UnassignedTask, ...]
+    algorithm: AssignmentAlgorithm
     """The algorithm that was actually used."""
     trouble: str | None = None
     """Why ``algorithm`` is not the one that was asked for, in one line for the operator."""
@@ -169,7 +169,7 @@ class FormTeam:
 class AssignTasks:
     """The arguments of the operation ``team.assign``."""
 
-    algorithm: Algorithm = Algorithm.HUNGARIAN
+    algorithm: AssignmentAlgorithm = AssignmentAlgorithm.HUNGARIAN
     issue: str | None = None
     apply: bool = False
 
@@ -184,12 +184,12 @@ class ProfileChange:
     name: str
     skills: Annotated[
         tuple[str, ...] | None,
-        Option(
+        CommandLineOption(
             "All skills, named like labels; '' for none. Levels: 1 to 5, the default.", "A,B=LEVEL"
         ),
     ] = None
     capacity: Annotated[
-        str | None, Option("Issues at a time; 0 for no offers. At first: 1.", "N")
+        str | None, CommandLineOption("Issues at a time; 0 for no offers. At first: 1.", "N")
     ] = None
 
 

@@ -7,24 +7,24 @@ issue a worker is shown first.
 from collections.abc import Iterator
 from enum import StrEnum
 
-from bot.features.claims.teams.model import Algorithm
+from bot.features.claims.teams.model import AssignmentAlgorithm
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.policy import Profile
+from bot.record.policy import WorkerSkillProfile
 from bot.state.feature_tables.agents import PROFILES
 from bot.state.feature_tables.claims import find_taken_reason
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind, Status
-from bot.work.status import build_work_for_readers, is_workable
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 
 ALL_WORK = IssueId(RepoId(0), 0)
 """The id that stands in for a plan when all work is meant."""
@@ -43,7 +43,7 @@ class Offer:
 class OfferRound:
     """One assignment that was applied with ``--apply``, whose offers are kept up to date until the time ``until``."""
 
-    algorithm: Algorithm
+    algorithm: AssignmentAlgorithm
     until: Instant
     roster: str
     """A digest of the roster and of the overbooked workers. When it is outdated, the assignment is computed again."""
@@ -87,7 +87,7 @@ class ProfileSet(Fact):
     """The skills and capacity of the worker ``name`` are set, or reset if ``profile`` is None."""
 
     name: str
-    profile: Profile | None
+    profile: WorkerSkillProfile | None
 
 
 @kind("staffing-changed")
@@ -106,7 +106,7 @@ def find_offer_end_reason(item: IssueId, state: State) -> OfferEnd | None:
 
     Blockers that are hidden from the item's readers do not count.
     """
-    if not is_workable(item, state):
+    if not is_open_issue_in_served_repo(item, state):
         return OfferEnd.CLOSED
     standing = build_work_for_readers(state, item.repo).explain_status(item)
     if standing.status is Status.READY:
@@ -143,9 +143,12 @@ def decide_staffing_change(inbound: Inbound, situation: Situation) -> Decision:
         fact
         for fact in inbound.offers
         if not fact.offer
-        or (is_workable(fact.item, state) and not find_taken_reason(fact.item, state))
+        or (
+            is_open_issue_in_served_repo(fact.item, state)
+            and not find_taken_reason(fact.item, state)
+        )
     )
-    return Decision((*offers, *inbound.rounds, *inbound.profiles, OperatorAnswered(())))
+    return Decision((*offers, *inbound.rounds, *inbound.profiles, TerminalCommandAnswered(())))
 
 
 def _put_or_drop(
@@ -164,17 +167,17 @@ def _describe_offer_set(fact: OfferSet, log: LogFormatter) -> str:
 
 
 FOLDS = (
-    Fold(
+    FactFold(
         OfferSet,
         lambda state, fact, index, _: _put_or_drop(OFFERS, state, fact.item, fact.offer, index),
     ),
-    Fold(
+    FactFold(
         RoundSet,
         lambda state, fact, index, _: _put_or_drop(
             OFFER_ROUNDS, state, fact.plan, fact.round, index
         ),
     ),
-    Fold(
+    FactFold(
         ProfileSet,
         lambda state, fact, index, _: _put_or_drop(PROFILES, state, fact.name, fact.profile, index),
     ),

@@ -2,24 +2,24 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.arguments import JsonObject, Named
-from bot.api.operation import Effect, HandlerParts, Operation
+from bot.api.arguments import JsonObject, NameArguments
+from bot.api.operation import HandlerParts, Operation, OperationEffect
 from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, RosterRow
 from bot.messaging.jsonrpc import Nothing
-from bot.record.policy import Profile
+from bot.record.policy import WorkerSkillProfile
 
 if TYPE_CHECKING:
-    from bot.features.claims.teams.staffing import Staffing
+    from bot.features.claims.teams.staffing import StaffingService
 
 
-def _get_staffing(parts: HandlerParts) -> "Staffing":
-    from bot.features.claims.teams.staffing import Staffing
+def _get_staffing(parts: HandlerParts) -> "StaffingService":
+    from bot.features.claims.teams.staffing import StaffingService
 
-    return parts[Staffing]
+    return parts[StaffingService]
 
 
-READS = Effect.READS
-IDEMPOTENT = Effect.IDEMPOTENT
+READS = OperationEffect.READS
+IDEMPOTENT = OperationEffect.IDEMPOTENT
 
 FORM = Operation(
     "team.form", FormTeam, JsonObject, lambda bot: _get_staffing(bot).form_team, READS, slow=True
@@ -35,11 +35,13 @@ ASSIGN = Operation(
 SET = Operation(
     "team.set",
     ProfileChange,
-    Profile,
+    WorkerSkillProfile,
     lambda bot: _get_staffing(bot).roster.set_profile,
     IDEMPOTENT,
 )
-RESET = Operation("team.reset", Named, str, lambda bot: _get_staffing(bot).roster.reset_profile)
+RESET = Operation(
+    "team.reset", NameArguments, str, lambda bot: _get_staffing(bot).roster.reset_profile
+)
 LIST = Operation(
     "team.list",
     Nothing,

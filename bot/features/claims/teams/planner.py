@@ -9,13 +9,13 @@ from bot.errors import Outage
 from bot.features.claims.teams.assignment import AssignmentProblem
 from bot.features.claims.teams.formation import form_team
 from bot.features.claims.teams.model import (
-    Algorithm,
-    Assignment,
+    AssignableTask,
+    AssignableWorker,
+    AssignmentAlgorithm,
+    AssignmentResult,
     Distances,
-    Task,
     Team,
     TeamCriteria,
-    Worker,
 )
 from bot.features.claims.teams.solver_process import SolverProcess
 
@@ -32,23 +32,26 @@ class TeamPlanner:
 
     async def form_team(
         self,
-        workers: Sequence[Worker],
-        tasks: Sequence[Task],
+        workers: Sequence[AssignableWorker],
+        tasks: Sequence[AssignableTask],
         distances: Distances,
         criteria: TeamCriteria,
     ) -> Team:
         return await asyncio.to_thread(form_team, workers, tasks, distances, criteria)
 
     async def assign_tasks(
-        self, workers: Sequence[Worker], tasks: Sequence[Task], algorithm: Algorithm
-    ) -> Assignment:
+        self,
+        workers: Sequence[AssignableWorker],
+        tasks: Sequence[AssignableTask],
+        algorithm: AssignmentAlgorithm,
+    ) -> AssignmentResult:
         """Assign the tasks to the workers with ``algorithm``.
 
         If the solver fails, the result comes from the greedy algorithm, and its ``trouble`` says why.
         """
         problem = await asyncio.to_thread(AssignmentProblem, workers, tasks)
         trouble = None
-        if algorithm is Algorithm.HUNGARIAN:
+        if algorithm is AssignmentAlgorithm.HUNGARIAN:
             try:
                 worker_by_task = await self._solve_optimally(problem)
                 return await asyncio.to_thread(problem.build_assignment, worker_by_task, algorithm)

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
-from bot.api.arguments import Named
+from bot.api.arguments import NameArguments
 from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.config.profiles import parse_capacity, parse_skills, split_skill_and_level
@@ -19,15 +19,15 @@ from bot.features.claims.teams.team_input import RosterCandidate, count_worker_l
 from bot.frozen import replace
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.jsonrpc import Nothing
-from bot.record.clients import Grant
-from bot.record.policy import LOGIN_PATTERN, Profile
+from bot.record.clients import ApiTokenGrant
+from bot.record.policy import LOGIN_PATTERN, WorkerSkillProfile
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.vocabulary import IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)
-class Roster:
+class WorkerRoster:
     """The agents and people that work can be assigned to, and the handlers that list and change their profiles."""
 
     calls: Calls
@@ -42,12 +42,14 @@ class Roster:
             *map(self._build_candidate, build_roster(self.access.state()).values())
         )
 
-    async def _build_candidate(self, profile: Profile) -> RosterCandidate:
+    async def _build_candidate(self, profile: WorkerSkillProfile) -> RosterCandidate:
         name = profile.name
         state = self.access.state()
         try:
             if not name.startswith("@"):
-                agent = await build_caller(Grant(name, agent=True), self.access, self.calls.ports)
+                agent = await build_caller(
+                    ApiTokenGrant(name, agent=True), self.access, self.calls.ports
+                )
                 return RosterCandidate(profile, agent.sees, agent.works, {*self.released(name)})
             user = await self._fetch_person(name[1:])
         except UserMistake as mistake:
@@ -88,12 +90,12 @@ class Roster:
             )
         return name
 
-    async def set_profile(self, _: Caller, change: ProfileChange) -> Profile:
+    async def set_profile(self, _: Caller, change: ProfileChange) -> WorkerSkillProfile:
         name = self._parse_worker_name(change.name)
         if name.startswith("@"):
             await self._fetch_person(name[1:])
         old_profile = build_roster(self.access.state()).get(name)
-        profile = old_profile or Profile(name)
+        profile = old_profile or WorkerSkillProfile(name)
         if change.skills is not None:
             profile = replace(
                 profile, skills=parse_skills(map(split_skill_and_level, change.skills))
@@ -106,7 +108,7 @@ class Roster:
             )
         return profile
 
-    async def reset_profile(self, _: Caller, named: Named) -> str:
+    async def reset_profile(self, _: Caller, named: NameArguments) -> str:
         """Remove the skills and capacity that were set on the terminal for a worker, and return a message about it."""
         name = named.name.strip().lower()
         if name not in PROFILES.of(self.access.state()):

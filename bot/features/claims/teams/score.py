@@ -15,7 +15,12 @@ from bot.features.claims.teams.fit import (
     scale_skill_levels,
     validate_and_sort_input,
 )
-from bot.features.claims.teams.model import Distances, Task, Weights, Worker
+from bot.features.claims.teams.model import (
+    AssignableTask,
+    AssignableWorker,
+    Distances,
+    TeamScoreWeights,
+)
 
 MAX_REPOSITORIES = 200
 
@@ -46,10 +51,10 @@ class TeamScorer:
 
     def __init__(
         self,
-        workers: Sequence[Worker],
-        tasks: Sequence[Task],
+        workers: Sequence[AssignableWorker],
+        tasks: Sequence[AssignableTask],
         distances: Distances,
-        weights: Weights,
+        weights: TeamScoreWeights,
     ) -> None:
         workers, tasks = validate_and_sort_input(workers, tasks)
         self.weights = weights

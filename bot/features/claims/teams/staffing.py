@@ -12,7 +12,7 @@ from bot.api.caller import Caller
 from bot.api.staleness import StalenessChecker
 from bot.errors import Outage, UserMistake
 from bot.features.claims.teams.fit import MAX_SKILLS
-from bot.features.claims.teams.model import Assignment, AssignTasks, FormTeam
+from bot.features.claims.teams.model import AssignmentResult, AssignTasks, FormTeam
 from bot.features.claims.teams.offers import (
     ALL_WORK,
     OFFER_ROUNDS,
@@ -25,7 +25,7 @@ from bot.features.claims.teams.offers import (
     list_ended_offers,
 )
 from bot.features.claims.teams.planner import TeamPlanner
-from bot.features.claims.teams.roster import Roster
+from bot.features.claims.teams.roster import WorkerRoster
 from bot.features.claims.teams.team_input import TeamInput, list_overbooked_work
 from bot.github import reader
 from bot.messaging.events.formats import format_timestamp
@@ -49,10 +49,10 @@ RETRY_DELAY_SECONDS = 30
 """The time to wait after a check of the offers has failed."""
 
 
-class Staffing:
+class StaffingService:
     """The service that forms teams, assigns ready issues to workers as offers, and keeps these offers up to date."""
 
-    def __init__(self, roster: Roster, planner: TeamPlanner) -> None:
+    def __init__(self, roster: WorkerRoster, planner: TeamPlanner) -> None:
         self.roster = roster
         self._planner = planner
         self._access = roster.access
@@ -284,7 +284,7 @@ def _summarise_input(caller: Caller, plan: IssueId, team_input: TeamInput) -> Js
 
 
 def _list_offer_changes(
-    team_input: TeamInput, assignment: Assignment, rounds: Mapping[IssueId, OfferRound]
+    team_input: TeamInput, assignment: AssignmentResult, rounds: Mapping[IssueId, OfferRound]
 ) -> list[OfferSet]:
     """Return the facts that turn the existing offers into those of ``assignment``."""
 
@@ -314,5 +314,5 @@ def _hash_roster(state: State) -> str:
     """Return a digest that changes when the profiles, the agents or the overbooked workers change."""
     agents = [(agent, find_consenting_user(agent, state)) for agent in list_all_agents(state)]
     return sha256(
-        codec.dump((build_roster(state), agents, list_overbooked_work(state)))
+        codec.encode_document((build_roster(state), agents, list_overbooked_work(state)))
     ).hexdigest()[:16]

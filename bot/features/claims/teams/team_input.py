@@ -12,9 +12,9 @@ from bot.features.claims.barriers import (
     find_policy_barrier,
 )
 from bot.features.claims.teams.fit import MAX_TASKS
-from bot.features.claims.teams.model import Distances, Task, Worker
+from bot.features.claims.teams.model import AssignableTask, AssignableWorker, Distances
 from bot.features.claims.teams.offers import ALL_WORK, OFFERS, get_offered_worker
-from bot.record.policy import MAX_SKILL_LEVEL, Profile
+from bot.record.policy import MAX_SKILL_LEVEL, WorkerSkillProfile
 from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.claims import CLAIMS, MARKS, find_closing_pull
 from bot.state.model import State
@@ -25,14 +25,14 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import find_remaining_items
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import Status
-from bot.work.status import Work, build_work_for_readers, is_workable
+from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
 
 
 @dataclass(frozen=True, slots=True)
 class RosterCandidate:
     """A worker on the roster, with the repositories that it may see and work in."""
 
-    profile: Profile
+    profile: WorkerSkillProfile
     sees: frozenset[RepoId] = frozenset()
     works: frozenset[RepoId] = frozenset()
     released: Collection[IssueId] = ()
@@ -53,7 +53,7 @@ class TeamInput:
     ) -> None:
         self._state = state
         self.candidates = candidates
-        self._get_work_seen_by = cache(lambda sees: Work(state, sees.__contains__))
+        self._get_work_seen_by = cache(lambda sees: WorkModel(state, sees.__contains__))
         self.skill_names = collect_roster_skills(state)
         """The names of the skills that the roster mentions, by their digests."""
         self.items_by_plan = {plan: _list_plan_items(plan, state) for plan in plans}
@@ -79,7 +79,7 @@ class TeamInput:
             [item for item in OFFERS.of(state) if item not in items_in_scope]
         )
 
-    def build_workers(self, offered: Collection[IssueId]) -> list[Worker]:
+    def build_workers(self, offered: Collection[IssueId]) -> list[AssignableWorker]:
         """Return the workers with their free capacity. The ``offered`` items count against that capacity."""
         load_by_worker = count_worker_loads(self._state, self.candidates, offered)
         return [
@@ -87,7 +87,7 @@ class TeamInput:
             for candidate in self.candidates
         ]
 
-    def _build_task(self, name: str, rank: int) -> Task:
+    def _build_task(self, name: str, rank: int) -> AssignableTask:
         state = self._state
         item = self.item_by_task_name[name]
         skills = collect_required_skills(item, self.skill_names, state)
@@ -104,7 +104,7 @@ class TeamInput:
                 for candidate in self.candidates
                 if candidate.profile.name[0] != "@"
             }
-        return Task(
+        return AssignableTask(
             name=name,
             repository=str(item.repo),
             skills=skills,
@@ -166,7 +166,7 @@ def _list_held_items(state: State, offered: Collection[IssueId]) -> list[tuple[s
     return [
         (name, item)
         for name, item in pairs
-        if is_workable(item, state) and find_closing_pull(item, state) is None
+        if is_open_issue_in_served_repo(item, state) and find_closing_pull(item, state) is None
     ]
 
 
@@ -176,11 +176,13 @@ def _list_plan_items(plan: IssueId, state: State) -> Collection[IssueId]:
     return {plan, *find_remaining_items(plan, build_work_for_readers(state, None))}
 
 
-def _build_worker(candidate: RosterCandidate, load: int) -> Worker:
+def _build_worker(candidate: RosterCandidate, load: int) -> AssignableWorker:
     profile = candidate.profile
     skills = {hash_skill(skill): level / MAX_SKILL_LEVEL for skill, level in profile.skills}
     free_capacity = max(0, profile.capacity - load)
-    return Worker(profile.name, skills, free_capacity, frozenset(map(str, candidate.works)), load)
+    return AssignableWorker(
+        profile.name, skills, free_capacity, frozenset(map(str, candidate.works)), load
+    )
 
 
 def _rank_ready_items(state: State) -> list[RankedItem]:
@@ -196,7 +198,7 @@ def _rank_ready_items(state: State) -> list[RankedItem]:
         ].add(repo)
     ready_items = list[RankedItem]()
     for visible_repos, repos in repos_by_view.items():
-        work = Work(state, visible_repos.__contains__)
+        work = WorkModel(state, visible_repos.__contains__)
         ready_items += group_by_status(
             (item for item in find_open_items(work) if item.repo in repos), work
         ).ready

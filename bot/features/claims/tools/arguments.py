@@ -7,10 +7,10 @@ from msgspec import Meta, Struct
 from bot.api.arguments import (
     MAX_WAIT_SECONDS,
     Arguments,
+    CommandLineOption,
     Item,
     ItemRow,
     JsonObject,
-    Option,
     Outcome,
 )
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
@@ -18,25 +18,29 @@ from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 Plan = Annotated[
     str,
     Meta(max_length=300, description="only work for this issue"),
-    Option(positional=True),
+    CommandLineOption(positional=True),
 ]
 Repository = Annotated[
     str,
     Meta(max_length=200, description="only work in this repository"),
-    Option("Only work in this repository.", "REPO"),
+    CommandLineOption("Only work in this repository.", "REPO"),
 ]
 Labels = Annotated[tuple[str, ...], Meta(max_length=20)]
-WithLabels = Annotated[Labels, Option("Only issues with all of these.", "NAME")]
-WithoutLabels = Annotated[Labels, Option("None with one of these.", "NAME")]
+WithLabels = Annotated[Labels, CommandLineOption("Only issues with all of these.", "NAME")]
+WithoutLabels = Annotated[Labels, CommandLineOption("None with one of these.", "NAME")]
 Token = Annotated[
-    int, Meta(ge=1, le=2**53, description="from next or claim"), Option("From `next` or `claim`.")
+    int,
+    Meta(ge=1, le=2**53, description="from next or claim"),
+    CommandLineOption("From `next` or `claim`."),
 ]
 DurationText = Annotated[
     str,
     Meta(max_length=20, description="longest silence: 30m, 2h, 3d"),
-    Option("Longest silence: 30m, 2h, 3d.", "TIME", "--for"),
+    CommandLineOption("Longest silence: 30m, 2h, 3d.", "TIME", "--for"),
 ]
-NoteText = Annotated[str, Option("For the next worker; - reads standard input.", stdin=True)]
+NoteText = Annotated[
+    str, CommandLineOption("For the next worker; - reads standard input.", stdin=True)
+]
 
 
 class Ready(Arguments, frozen=True):
@@ -44,7 +48,7 @@ class Ready(Arguments, frozen=True):
 
     plan: Plan | None = None
     repository: Repository | None = None
-    limit: Annotated[int, Meta(ge=1, le=100), Option("Lines: 10.")] = 10
+    limit: Annotated[int, Meta(ge=1, le=100), CommandLineOption("Lines: 10.")] = 10
     label: WithLabels = ()
     without_label: WithoutLabels = ()
 
@@ -81,7 +85,7 @@ class Next(Arguments, frozen=True):
             le=MAX_WAIT_SECONDS,
             description="seconds to wait for one; below your client's timeout",
         ),
-        Option("Wait so long for one.", "SECONDS"),
+        CommandLineOption("Wait so long for one.", "SECONDS"),
     ] = 0
 
 
@@ -106,7 +110,9 @@ class Claim(Arguments, frozen=True):
     paths: Annotated[
         tuple[str, ...],
         Meta(description="files or folders that you change, to hear of overlaps"),
-        Option("A file or folder that you change, to hear of overlaps.", "PATH", "--path"),
+        CommandLineOption(
+            "A file or folder that you change, to hear of overlaps.", "PATH", "--path"
+        ),
     ] = ()
 
 
@@ -115,12 +121,14 @@ class Context(Arguments, frozen=True):
 
     item: Item
     size: Annotated[
-        int, Meta(ge=2_000, le=1_000_000, description="characters"), Option("Characters: 16000.")
+        int,
+        Meta(ge=2_000, le=1_000_000, description="characters"),
+        CommandLineOption("Characters: 16000."),
     ] = 16_000
     untrusted: Annotated[
         bool,
         Meta(description="add texts of people without rights"),
-        Option("Add texts of people without triage rights."),
+        CommandLineOption("Add texts of people without triage rights."),
     ] = False
 
 
@@ -197,7 +205,7 @@ class Note(Arguments, frozen=True):
     """Leave a note for whoever works on the issue next."""
 
     item: Item
-    text: Annotated[str, Option(stdin=True)]
+    text: Annotated[str, CommandLineOption(stdin=True)]
     token: Token | None = None
 
 
@@ -205,19 +213,22 @@ class Discovered(Arguments, frozen=True):
     """File a new issue that you found, linked to the one that you work on."""
 
     title: str
-    body: Annotated[str, Option("Its description; - reads standard input.", stdin=True)] = ""
-    item: Annotated[Item | None, Option("Where you found it, if that is not your only claim.")] = (
-        None
-    )
+    body: Annotated[
+        str, CommandLineOption("Its description; - reads standard input.", stdin=True)
+    ] = ""
+    item: Annotated[
+        Item | None, CommandLineOption("Where you found it, if that is not your only claim.")
+    ] = None
     token: Token | None = None
     relation: Annotated[
         Literal["part", "blocker", "related"] | None,
-        Option(
+        CommandLineOption(
             "What it is to that issue. It joins its plan.", choices=("part", "blocker", "related")
         ),
     ] = None
     repository: Annotated[
-        Annotated[str, Meta(max_length=200)] | None, Option("File it in this one.", "REPO")
+        Annotated[str, Meta(max_length=200)] | None,
+        CommandLineOption("File it in this one.", "REPO"),
     ] = None
 
 
@@ -234,7 +245,7 @@ class Ask(Arguments, frozen=True):
     """Post a question on your issue, and give it back until a person answers."""
 
     item: Item
-    question: Annotated[str, Option(stdin=True)]
+    question: Annotated[str, CommandLineOption(stdin=True)]
     token: Token | None = None
 
 
@@ -252,8 +263,12 @@ class Done(Arguments, frozen=True):
     item: Item
     token: Token | None = None
     note: NoteText = ""
-    pull_request: Annotated[Item | None, Option("The one that does the work.", "ITEM")] = None
-    not_planned: Annotated[bool, Option("Propose to drop it; the note says why.")] = False
+    pull_request: Annotated[
+        Item | None, CommandLineOption("The one that does the work.", "ITEM")
+    ] = None
+    not_planned: Annotated[bool, CommandLineOption("Propose to drop it; the note says why.")] = (
+        False
+    )
 
 
 class Inbox(Arguments, frozen=True):
@@ -261,11 +276,13 @@ class Inbox(Arguments, frozen=True):
 
     after: Annotated[
         Annotated[str, Meta(max_length=40, description="an event's id, or 0")] | None,
-        Option("Read again after this event; 0 for all.", "ID"),
+        CommandLineOption("Read again after this event; 0 for all.", "ID"),
     ] = None
 
 
-class InboxContents(TypedDict):
+class InboxResult(TypedDict):
+    """The result of the inbox tool: the caller's claims, offers and events, and feedback on its pull requests."""
+
     ok: bool
     claims: list[ItemRow]
     offers: list[ItemRow]
@@ -279,17 +296,17 @@ class InboxContents(TypedDict):
 
 class AgentRow(Struct, frozen=True):
     name: str
-    repositories: Annotated[tuple[str, ...], Option("Where it may work.", "A,B")] = ()
+    repositories: Annotated[tuple[str, ...], CommandLineOption("Where it may work.", "A,B")] = ()
     user: Annotated[
-        str | None, Option("Whose rights it has, once they confirm it.", "LOGIN", "--as")
+        str | None, CommandLineOption("Whose rights it has, once they confirm it.", "LOGIN", "--as")
     ] = None
     bot: Annotated[
-        str | None, Option("Its own bot account, whose comments then count.", "LOGIN")
+        str | None, CommandLineOption("Its own bot account, whose comments then count.", "LOGIN")
     ] = None
     confirmed: bool = False
     has_token: bool = False
 
 
-class Added(Struct, frozen=True):
+class AddAgentResult(Struct, frozen=True):
     token: str
     agent: AgentRow

@@ -15,7 +15,7 @@ from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.api.staleness import StalenessChecker
 from bot.bounded_cache import BoundedCache
-from bot.features.claims.barriers import Barrier, BarrierChecker
+from bot.features.claims.barriers import AgentBarrier, BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.teams.offers import OFFERS, find_offer_end_reason
@@ -29,20 +29,20 @@ from bot.features.claims.tools.repairs import (
 from bot.features.claims.tools.screening import IssueScreener, summarise_barriers
 from bot.features.claims.tools.waiting_calls import WaitingCalls
 from bot.messaging.events.formats import format_timestamp
-from bot.orchestrator.runtime.freshness import Freshness
+from bot.orchestrator.runtime.freshness import FreshnessTracker
 from bot.record.payload import Decided, Payload
 from bot.record.policy import AgentRules
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, list_issues_closed_by
 from bot.state.feature_tables.holds import find_newly_answered_issues
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import StatusBoard
-from bot.work.changes import find_touched_items
+from bot.work.changes import find_items_touched_by_log_entry
 from bot.work.ranking import ItemFilter, ItemsByStatus, RankedItem, Ranker
 from bot.work.reasons import TAKEN_STATUSES, Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 MAX_CACHED_BOARDS = 64
 """The maximum number of boards that are kept up to date."""
@@ -55,13 +55,13 @@ An issue is remembered until the agent claims it, a person deals with it, or eco
 """
 
 
-class Backlog:
+class RankedBacklog:
     """The cached, ranked view of the open issues from which callers get their next work.
 
     Call :meth:`on_entry_folded` with each entry of the log.
     """
 
-    def __init__(self, freshness: Freshness | None = None) -> None:
+    def __init__(self, freshness: FreshnessTracker | None = None) -> None:
         self._boards = BoundedCache[frozenset[RepoId], StatusBoard](MAX_CACHED_BOARDS)
         self.waiting_calls = WaitingCalls()
         self.stale_work = StalenessChecker(freshness)
@@ -84,7 +84,7 @@ class Backlog:
 
     def sort_and_screen_items(
         self, caller: Caller, plan: IssueId | None, selection: ItemFilter
-    ) -> tuple[ItemsByStatus, dict[IssueId, Barrier]]:
+    ) -> tuple[ItemsByStatus, dict[IssueId, AgentBarrier]]:
         """Return the items as :meth:`sort_items` does, but without the ready issues that the caller may not take.
 
         Those issues are returned separately, each with its barrier.
@@ -110,7 +110,7 @@ class Backlog:
         )
         return [item for item in items if item in board.get_items_by_status(plan).others]
 
-    def get_work_view(self, caller: Caller) -> Work:
+    def get_work_view(self, caller: Caller) -> WorkModel:
         """Return the cached model of work for the repositories that the caller sees."""
         return self._get_current_board(caller).work
 
@@ -182,7 +182,7 @@ class Backlog:
         state = caller.state
         now = caller.ports.now()
         board = self._boards.pop(caller.sees) or StatusBoard(state, caller.sees, now)
-        board.advance_to(state, now)
+        board.update_to_state(state, now)
         self._boards.put(caller.sees, board)
         return board
 
@@ -196,7 +196,7 @@ class Backlog:
         This also covers the calls that another member of the group has received.
         """
         self.waiting_calls.on_entry_folded(payload)
-        if self._boards and (touched_items := [*find_touched_items(before, payload)]):
+        if self._boards and (touched_items := [*find_items_touched_by_log_entry(before, payload)]):
             for sees, board in [*self._boards.items()]:
                 board.touched_items.update(touched_items)
                 if len(board.touched_items) > MAX_PENDING_BOARD_CHANGES:
@@ -249,7 +249,7 @@ def _has_new_repair_request(fact: RepairNoted, before: State) -> bool:
 
 
 async def list_ready_issues(
-    backlog: Backlog, caller: Caller, params: tools.Ready
+    backlog: RankedBacklog, caller: Caller, params: tools.Ready
 ) -> tools.ReadyList:
     """Handle the tool ``ready``: list the issues that can start now, the best first, and those that are taken.
 
@@ -296,7 +296,8 @@ async def resolve_scope(
     if params.repository:
         repos &= {await caller.access.resolve_repository(caller.grant, params.repository)}
     labels, excluded_labels = (
-        tuple(map(hash_label, label_names)) for label_names in (params.label, params.without_label)
+        tuple(map(hash_label_as_skill, label_names))
+        for label_names in (params.label, params.without_label)
     )
     selection = ItemFilter(None if repos == caller.sees else repos, labels, excluded_labels)
     return caller.resolve_item(params.plan) if params.plan else None, selection

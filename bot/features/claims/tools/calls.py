@@ -16,10 +16,10 @@ from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.record import codec
 from bot.record.action import make_action_id
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.payload import Decided
 from bot.record.text import Text
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Holder
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder
 from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId
 
@@ -45,14 +45,14 @@ class ClaimCalls:
         cause, messages = await self._calls.submit_and_await_decision(call, *texts)
         return next((message for message in messages if isinstance(message, WorkRefused)), cause)
 
-    async def record_refusal(self, message: WorkRefused, by: Holder) -> None:
+    async def record_refusal(self, message: WorkRefused, by: ClaimHolder) -> None:
         """Log that an agent was refused an issue, once for each claim and agent.
 
         If the log is unavailable, the refusal is not counted.
         """
         claim = CLAIMS.of(self.replica.state).get(message.item)
         key_hash = sha256(
-            codec.dump((message.item, by.agent, claim.token if claim else message.taken))
+            codec.encode_document((message.item, by.agent, claim.token if claim else message.taken))
         )
         cause = f"call:{key_hash.hexdigest()[:32]}"
         if cause in self._refusals_being_logged or self.ports.history.find_entries_by_key(cause):
@@ -96,7 +96,9 @@ class ClaimCalls:
             discovery.marker for discovery in DISCOVERED_ISSUES.of(self.replica.state).values()
         }
         while True:
-            key_hash = sha256(codec.dump((call.by.agent, call.item, filing_number))).hexdigest()
+            key_hash = sha256(
+                codec.encode_document((call.by.agent, call.item, filing_number))
+            ).hexdigest()
             cause = f"call:{key_hash[:32]}"
             filing_number = filing_number + 1
             if is_new := not history.find_entries_by_key(cause):
@@ -126,7 +128,7 @@ class ClaimCalls:
         records = self.ports.history.find_entries_by_key(cause)
         payloads = (codec.decode(record.entry) for record in reversed(records))
         match next((payload.facts for payload in payloads if isinstance(payload, Decided)), ()):
-            case (OperatorAnswered((WorkRefused() as refused,)), *_):
+            case (TerminalCommandAnswered((WorkRefused() as refused,)), *_):
                 return refused
             case _:
                 return None

@@ -199,7 +199,7 @@ async def build_context_report(
                 item,
                 lambda ancestor: (
                     *work.list_open_containing_items(ancestor),
-                    *work.list_blocked_items(ancestor),
+                    *work.list_items_blocked_by(ancestor),
                 ),
             ),
             1_000,

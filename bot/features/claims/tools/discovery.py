@@ -2,7 +2,7 @@
 
 from bot.api.caller import Caller, list_agent_claims
 from bot.errors import UserMistake
-from bot.features.claims.inbounds import Kinship, Placement
+from bot.features.claims.inbounds import DiscoveryPlacement, DiscoveryRelation
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.disclosure import reject_hidden_repository_names
 from bot.state.visibility import may_readers_know
@@ -36,14 +36,14 @@ def find_origin_item(caller: Caller, params: tools.Discovered) -> IssueId:
 
 async def build_placement(
     caller: Caller, item: IssueId, params: tools.Discovered
-) -> Placement | None:
+) -> DiscoveryPlacement | None:
     """Return the repository, relation and plan of the issue to file, after checking that they are allowed.
 
     The result is None if the call gives neither a relation nor a repository. Raises UserMistake.
     """
     if params.relation is None and not params.repository:
         return None
-    kinship = Kinship(params.relation or Kinship.RELATED)
+    kinship = DiscoveryRelation(params.relation or DiscoveryRelation.RELATED)
     repo = item.repo
     if params.repository:
         repo = await caller.access.resolve_repository(caller.grant, params.repository)
@@ -51,21 +51,25 @@ async def build_placement(
     _check_repository(caller, item, repo, kinship)
     reject_hidden_repository_names(caller, f"{params.title}\n{params.body}", repo)
     plan = (
-        None if kinship is Kinship.PART else _find_plan_for_new_issue(caller, item, repo, kinship)
+        None
+        if kinship is DiscoveryRelation.PART
+        else _find_plan_for_new_issue(caller, item, repo, kinship)
     )
-    return Placement(repo, kinship, plan, await caller.fetch_provenance(repo))
+    return DiscoveryPlacement(repo, kinship, plan, await caller.fetch_provenance(repo))
 
 
-def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
+def _check_relation(caller: Caller, item: IssueId, kinship: DiscoveryRelation) -> None:
     """Raise UserMistake if ``item`` cannot get a new issue with this relation."""
     name = caller.format_item_name(item)
-    if kinship is not Kinship.RELATED and get_end_reason(item, caller.state) is not None:
+    if kinship is not DiscoveryRelation.RELATED and get_end_reason(item, caller.state) is not None:
         raise UserMistake(f"{name} is closed, so it gets no {kinship}: file it as related")
-    if kinship is Kinship.PART and caller.state.items[item].kind is not ItemKind.ISSUE:
+    if kinship is DiscoveryRelation.PART and caller.state.items[item].kind is not ItemKind.ISSUE:
         raise UserMistake(f"{name} is a pull request, which has no parts: name its issue")
 
 
-def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> None:
+def _check_repository(
+    caller: Caller, item: IssueId, repo: RepoId, kinship: DiscoveryRelation
+) -> None:
     """Raise UserMistake if an issue that was discovered at ``item`` cannot be filed in ``repo``."""
     state = caller.state
     name = caller.format_item_name(item)
@@ -82,7 +86,7 @@ def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kins
             f"readers of {repo_name} may not see {name}, so nothing from there is filed in it: "
             "leave out the repository"
         )
-    if kinship is Kinship.BLOCKER and not may_readers_know(state, repo, item.repo):
+    if kinship is DiscoveryRelation.BLOCKER and not may_readers_know(state, repo, item.repo):
         raise UserMistake(
             f"readers of {name} may not see {repo_name}, so an issue there cannot block them: "
             "leave out the repository, or file it as related"
@@ -90,14 +94,14 @@ def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kins
 
 
 def _find_plan_for_new_issue(
-    caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship
+    caller: Caller, item: IssueId, repo: RepoId, kinship: DiscoveryRelation
 ) -> IssueId | None:
     """Return the plan that the new issue joins: an open issue that ``item`` is work of, preferably a parent.
 
     Only plans that the readers of ``repo`` may know of are considered.
     """
     work = caller.build_work_model()
-    if item in work.masters and kinship is Kinship.RELATED:
+    if item in work.masters and kinship is DiscoveryRelation.RELATED:
         return item
     plans = (
         plan
@@ -107,7 +111,9 @@ def _find_plan_for_new_issue(
     return min(plans, key=lambda plan: plan not in work.find_parents(item), default=None)
 
 
-def describe_new_issue_effect(caller: Caller, item: IssueId, placement: Placement | None) -> str:
+def describe_new_issue_effect(
+    caller: Caller, item: IssueId, placement: DiscoveryPlacement | None
+) -> str:
     """Return sentences that tell the caller what the new issue means for its plan and for ``item``.
 
     Unless it is empty, the text begins with a space, so that it can be appended to a message.
@@ -118,8 +124,12 @@ def describe_new_issue_effect(caller: Caller, item: IssueId, placement: Placemen
     plan_sentence = (
         f" It is a part of {caller.format_item_name(placement.plan)}." if placement.plan else ""
     )
-    if placement.kinship is Kinship.RELATED:
+    if placement.kinship is DiscoveryRelation.RELATED:
         return plan_sentence
-    effect = "is done only after this part" if placement.kinship is Kinship.PART else "waits for it"
+    effect = (
+        "is done only after this part"
+        if placement.kinship is DiscoveryRelation.PART
+        else "waits for it"
+    )
     advice = "; `release` it if you cannot go on" if item in caller.list_own_claims() else ""
     return f"{plan_sentence} {name} {effect}{advice}."

@@ -22,7 +22,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Text
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
@@ -254,7 +254,7 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Ques
             }
         )
         if answer := question.answer:
-            person = Holder(login=answer.login)
+            person = ClaimHolder(login=answer.login)
             answer_passage = await caller.attribute_text(
                 caller.get_stored_text(answer.text), person, item.repo
             )

@@ -16,7 +16,7 @@ from bot.vocabulary import IssueId
 
 async def read_inbox(
     feed: EventFeed, feedback_cache: FeedbackCache, caller: Caller, params: tools.Inbox
-) -> tools.InboxContents:
+) -> tools.InboxResult:
     """Return the caller's claims, offers and unread events, and the feedback on its pull requests."""
     pull_fields = await build_inbox_pull_fields(
         caller, feedback_cache
@@ -29,7 +29,7 @@ async def read_inbox(
     ]
     offers = [await describe_item_with_offer(caller, item) for item in list_open_offers(caller)]
     contents = {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
-    return cast("tools.InboxContents", contents | pull_fields)
+    return cast("tools.InboxResult", contents | pull_fields)
 
 
 def _build_claim_row(caller: Caller, item: IssueId, claim: Claim) -> ItemRow:

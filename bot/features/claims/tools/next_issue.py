@@ -10,12 +10,12 @@ from bot.api.staleness import DEFAULT_WAIT_SECONDS, STALE_REASON
 from bot.errors import Outage, UserMistake
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, describe_ranked_issue, resolve_scope
+from bot.features.claims.tools.backlog import RankedBacklog, describe_ranked_issue, resolve_scope
 from bot.features.claims.tools.durations import parse_claim_duration
 from bot.features.claims.tools.screening import find_capacity_barrier, summarise_barriers
 from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.messaging.tokens import GrantIndex
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import Duration, IssueId
 from bot.work.ranking import ItemFilter
@@ -34,7 +34,7 @@ class NextIssueTool:
     """The handler of the tool ``next``."""
 
     def __init__(
-        self, backlog: Backlog, take: IssueClaimer, renew: ClaimRenewer, tokens: GrantIndex
+        self, backlog: RankedBacklog, take: IssueClaimer, renew: ClaimRenewer, tokens: GrantIndex
     ) -> None:
         self._backlog = backlog
         self._claim_issue = take
@@ -54,7 +54,7 @@ class NextIssueTool:
         return self._build_nothing_ready_outcome(caller, plan, selection)
 
     async def _wait_for_issue(
-        self, caller: Caller, params: tools.Next, token: Grant | None
+        self, caller: Caller, params: tools.Next, token: ApiTokenGrant | None
     ) -> tools.NextOutcome:
         """Wait until an issue can be claimed or the time is up, and return the outcome.
 

@@ -6,14 +6,14 @@ An agent is shown only its own paths, never the text that another agent gave.
 from collections.abc import Awaitable, Callable, Iterator
 from itertools import islice, takewhile
 
-from bot.api.arguments import Outcome, Overlap
+from bot.api.arguments import Outcome, PathOverlap
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.paths import (
     CLAIMED_PATHS,
-    Paths,
+    ClaimPaths,
     PathsReported,
     digest_path,
     find_overlapping_positions,
@@ -54,7 +54,7 @@ async def claim_with_paths(
     if paths and (previous_paths is None or previous_paths.digests != digests):
         text = calls.build_text("\n".join("/".join(parts) or "." for parts in paths), item)
         await calls.submit_and_await_decision(
-            PathsReported(item, Paths(token, text.id, digests)), text
+            PathsReported(item, ClaimPaths(token, text.id, digests)), text
         )
     if path_overlaps := list_overlaps(caller, item):
         outcome["overlaps"] = path_overlaps
@@ -62,12 +62,12 @@ async def claim_with_paths(
     return outcome
 
 
-def list_overlaps(caller: Caller, item: IssueId) -> list[Overlap]:
+def list_overlaps(caller: Caller, item: IssueId) -> list[PathOverlap]:
     """Return the first few overlaps between the paths of the caller's claim of ``item`` and those of other claims."""
     return [*islice(_iterate_overlaps(caller, item), MAX_SHOWN_OVERLAPS)]
 
 
-def _iterate_overlaps(caller: Caller, item: IssueId) -> Iterator[Overlap]:
+def _iterate_overlaps(caller: Caller, item: IssueId) -> Iterator[PathOverlap]:
     state = caller.state
     own_paths = CLAIMED_PATHS.of(state).get(item)
     claims = CLAIMS.of(state)

@@ -1,17 +1,17 @@
 """Adds, lists and revokes agents for the terminal."""
 
-from bot.api.arguments import Named
+from bot.api.arguments import NameArguments
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import AgentChanged
-from bot.features.claims.tools.arguments import Added, AgentRow
+from bot.features.claims.tools.arguments import AddAgentResult, AgentRow
 from bot.frozen import dataclass
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR_GRANT, TokenManager
-from bot.record.clients import Grant
+from bot.record.clients import ApiTokenGrant
 from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent
 from bot.state.feature_tables.agents import (
     find_agent_by_bot_login,
@@ -29,7 +29,7 @@ class AgentRegistry:
     access: RepositoryAccess
     tokens: TokenManager
 
-    async def add_agent(self, _: Caller, row: AgentRow) -> Added:
+    async def add_agent(self, _: Caller, row: AgentRow) -> AddAgentResult:
         """Register an agent and create its token. An agent that already exists without a token only gets a token."""
         name = row.name
         agent = find_agent_by_name(row.name, self.access.state())
@@ -43,10 +43,10 @@ class AgentRegistry:
             )
         new_agent = agent or await self._build_agent(row)
         # The token comes first: of two who add this name at once, only the one who gets it sets the rights.
-        token = await self.tokens.add(Grant(name, agent=True))
+        token = await self.tokens.add(ApiTokenGrant(name, agent=True))
         if agent is None:
             await self.calls.submit_and_await_decision(AgentChanged(name, new_agent))
-        return Added(token, self._build_agent_row(new_agent, {name}))
+        return AddAgentResult(token, self._build_agent_row(new_agent, {name}))
 
     async def _build_agent(self, row: AgentRow) -> Agent:
         """Validate the options of a new agent, and return the agent. Raises UserMistake."""
@@ -83,9 +83,9 @@ class AgentRegistry:
             for agent in list_all_agents(self.access.state())
         ]
 
-    async def revoke_agent(self, _: Caller, named: Named) -> str:
+    async def revoke_agent(self, _: Caller, named: NameArguments) -> str:
         name = named.name
-        if Grant(name, agent=True) in self.tokens.list_grants():
+        if ApiTokenGrant(name, agent=True) in self.tokens.list_grants():
             await self.tokens.revoke(name)
         elif find_agent_by_name(name, self.access.state()) is None:
             raise UserMistake(

@@ -23,7 +23,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 FLAW_DESCRIPTIONS = {
     "checks-failed": "checks failed",
@@ -52,7 +52,7 @@ def find_interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
     )
 
 
-def list_issues_to_repair(caller: Caller, work: Work) -> list[IssueId]:
+def list_issues_to_repair(caller: Caller, work: WorkModel) -> list[IssueId]:
     """Return the issues whose pull request the caller may repair now.
 
     The caller's own come first, then those whose pull request has waited longest.

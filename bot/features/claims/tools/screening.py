@@ -8,7 +8,7 @@ from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from bot.api.arguments import Outcome, build_success
 from bot.api.caller import Caller, list_agent_claims
 from bot.errors import Outage
-from bot.features.claims.barriers import Barrier, BarrierChecker, WorkBarred
+from bot.features.claims.barriers import AgentBarrier, BarrierChecker, WorkBarred
 from bot.features.claims.texts import render_barrier_refusal, render_skipped_issues
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.record.snapshots import Actor
@@ -56,7 +56,7 @@ class IssueScreener:
 
     def build_barrier_finder(
         self, caller: Caller, runner_barriers: BarrierChecker | None = None
-    ) -> Callable[[IssueId], Barrier | None]:
+    ) -> Callable[[IssueId], AgentBarrier | None]:
         """Return a function that finds the caller's barrier at an item without asking GitHub.
 
         The function is valid for the current state only, so use it before the next ``await``.
@@ -68,9 +68,11 @@ class IssueScreener:
             barriers.find_barrier(item) or self._find_unreadable_barrier(caller, item)
         )
 
-    def _find_unreadable_barrier(self, caller: Caller, item: IssueId) -> Barrier | None:
+    def _find_unreadable_barrier(self, caller: Caller, item: IssueId) -> AgentBarrier | None:
         return (
-            Barrier.UNREADABLE if self.is_known_untrusted(caller, item, trust_agents=True) else None
+            AgentBarrier.UNREADABLE
+            if self.is_known_untrusted(caller, item, trust_agents=True)
+            else None
         )
 
     def is_known_untrusted(self, caller: Caller, item: IssueId, *, trust_agents: bool) -> bool:
@@ -161,7 +163,7 @@ class IssueScreener:
         return refused
 
 
-def find_capacity_barrier(caller: Caller) -> Barrier | None:
+def find_capacity_barrier(caller: Caller) -> AgentBarrier | None:
     """Return the barrier that applies if the caller has no capacity for another claim, or None.
 
     Claims that are in review, or in a hidden repository, use no capacity. All instances of an agent share its
@@ -179,7 +181,7 @@ def find_capacity_barrier(caller: Caller) -> Barrier | None:
         < capacity
     ):
         return None
-    return Barrier.NO_CAPACITY if capacity else Barrier.PAUSED
+    return AgentBarrier.NO_CAPACITY if capacity else AgentBarrier.PAUSED
 
 
 async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
@@ -196,10 +198,10 @@ async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     if author.login and not author.bot:
         # This raises during an outage, so that the author is not mistaken for an outsider.
         await caller.access.fetch_role(author, item.repo)
-    return _build_barrier_refusal(caller, item, Barrier.UNREADABLE)
+    return _build_barrier_refusal(caller, item, AgentBarrier.UNREADABLE)
 
 
-def _build_barrier_refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
+def _build_barrier_refusal(caller: Caller, item: IssueId, barrier: AgentBarrier) -> Outcome:
     message = render_barrier_refusal(
         WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.format_item_name
     )
@@ -210,14 +212,14 @@ def _build_barrier_refusal(caller: Caller, item: IssueId, barrier: Barrier) -> O
 
 
 def summarise_barriers(
-    screening: IssueScreener, caller: Caller, barriers: dict[IssueId, Barrier]
+    screening: IssueScreener, caller: Caller, barriers: dict[IssueId, AgentBarrier]
 ) -> tuple[dict[str, int], str]:
     """Return how many ready issues each barrier keeps from the caller, and sentences on what a person can do
     about it.
     """
     counts = Counter(barriers.values())
     sentences = []
-    for barrier in filter(counts.__contains__, Barrier):
+    for barrier in filter(counts.__contains__, AgentBarrier):
         items = [item for item, item_barrier in barriers.items() if item_barrier is barrier][
             :MAX_NAMED_ISSUES_PER_BARRIER
         ]
@@ -228,7 +230,7 @@ def summarise_barriers(
             )
         )
     unreadable_items = (
-        item for item, item_barrier in barriers.items() if item_barrier is Barrier.UNREADABLE
+        item for item, item_barrier in barriers.items() if item_barrier is AgentBarrier.UNREADABLE
     )
     if hidden_count := sum(
         screening.are_rights_hidden(caller, item.repo) for item in unreadable_items

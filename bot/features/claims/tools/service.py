@@ -13,8 +13,8 @@ from bot.api.staleness import STALE_REASON
 from bot.errors import UserMistake
 from bot.features.claims.discoveries.filing import find_issue_filed_by_same_call
 from bot.features.claims.facts import NOTES
-from bot.features.claims.inbounds import Verb, WorkCalled
-from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
+from bot.features.claims.messages import WorkRefusalReason, WorkRefused
 from bot.features.claims.rules import (
     evaluate_work_call,
     find_expired_claim,
@@ -24,7 +24,11 @@ from bot.features.claims.rules import (
 )
 from bot.features.claims.texts import render_work_refusal
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, describe_ranked_issue, list_ready_issues
+from bot.features.claims.tools.backlog import (
+    RankedBacklog,
+    describe_ranked_issue,
+    list_ready_issues,
+)
 from bot.features.claims.tools.calls import ClaimCalls, resolve_claim_token
 from bot.features.claims.tools.context import SessionContextReader, build_context_report
 from bot.features.claims.tools.disclosure import find_reason_not_to_post_note
@@ -91,7 +95,7 @@ class ClaimTools:
     ) -> None:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._answer_holder_refusal)
-        self.backlog = Backlog(calls.replica.freshness)
+        self.backlog = RankedBacklog(calls.replica.freshness)
         self.on_entry_folded = self.backlog.on_entry_folded
         self.list_released_issues = self.backlog.list_released_issues
         self.list_ready_issues = partial(list_ready_issues, self.backlog)
@@ -115,7 +119,7 @@ class ClaimTools:
                 claim.pull and list_repair_causes(claim.pull, self._calls.replica.state)
             )
             if needs_renewal and now - claim.seen >= min(MINUTE, claim.lasting // 10):
-                await self._calls.submit(WorkCalled(item, Verb.RENEW, claim.holder))
+                await self._calls.submit(WorkCalled(item, WorkCallVerb.RENEW, claim.holder))
 
     async def get_issue_context(self, caller: Caller, params: tools.Context) -> tools.ContextReport:
         """Handle the tool ``context``, and add a warning if ecos has not caught up with the issue."""
@@ -152,7 +156,7 @@ class ClaimTools:
         ):  # only its runner renews
             message = f"You still hold {caller.format_item_name(item)}."
             return build_success(message, {"token": own_token, **caller.describe_status(item)})
-        renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
+        renewal = WorkCalled(item, WorkCallVerb.RENEW, caller.holder, token, lasting)
         if token and not find_expired_claim(renewal, caller.state):
             return await self._submit_and_answer(caller, renewal, "You still hold {}.")
         if refused := await self._refuse_if_stale(caller, item):
@@ -197,7 +201,7 @@ class ClaimTools:
                 else find_repairable_pull(caller, item)
             )
             reasons_to_repair = list_flaw_names(pull, caller.state) if pull else []
-            call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
+            call = WorkCalled(item, WorkCallVerb.CLAIM, caller.holder, token, lasting, pull=pull)
             question = find_unsettled_question(item, caller.state)
             cause = await self._submit_call(caller, call)
         if isinstance(cause, WorkRefused):
@@ -224,7 +228,7 @@ class ClaimTools:
 
     async def add_note(self, caller: Caller, params: tools.Note) -> Outcome:
         call = _build_work_call(
-            caller, Verb.NOTE, caller.resolve_workable_item(params.item), params.token
+            caller, WorkCallVerb.NOTE, caller.resolve_workable_item(params.item), params.token
         )
         return await self._submit_and_answer(
             caller, call, "Noted at {}.", validate_text("note", params.text)
@@ -232,7 +236,7 @@ class ClaimTools:
 
     async def release_claim(self, caller: Caller, params: tools.Release) -> Outcome:
         call = _build_work_call(
-            caller, Verb.RELEASE, caller.resolve_workable_item(params.item), params.token
+            caller, WorkCallVerb.RELEASE, caller.resolve_workable_item(params.item), params.token
         )
         is_held = call.item in list_agent_claims(caller.holder.agent, caller.state)
         call = replace(
@@ -271,7 +275,7 @@ class ClaimTools:
         posted = bool(note) and reason_not_to_post is None
         is_own_pull = pull is not None and await may_be_callers_pull(caller, item, pull)
         call = replace(
-            _build_work_call(caller, Verb.DONE, item, params.token),
+            _build_work_call(caller, WorkCallVerb.DONE, item, params.token),
             pull=pull,
             own_pull=is_own_pull,
             posted=posted,
@@ -300,7 +304,9 @@ class ClaimTools:
         title = validate_text("title", " ".join(params.title.split()))
         placement = await build_placement(caller, item, params)
         body = params.body.strip()
-        call = replace(_build_work_call(caller, Verb.FILE, item, params.token), placement=placement)
+        call = replace(
+            _build_work_call(caller, WorkCallVerb.FILE, item, params.token), placement=placement
+        )
         if (
             earlier_issue := find_issue_filed_by_same_call(call, title, body, caller.state)
         ) is not None:
@@ -368,7 +374,10 @@ class ClaimTools:
             result["message"] += (
                 " It expired: `claim` with your token takes it back. Then call again."
             )
-        if had_note and refused.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
+        if had_note and refused.reason in (
+            WorkRefusalReason.NOT_HOLDER,
+            WorkRefusalReason.UNFINISHED,
+        ):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result
 
@@ -398,7 +407,7 @@ class ClaimTools:
             else find_status_refusal(call, caller.build_work_model())
         )
         texts = tuple(filter(None, (body_text, title_text)))
-        if call.verb is Verb.FILE:
+        if call.verb is WorkCallVerb.FILE:
             return await self._calls.submit_filing(call, texts, refused)
         if refused and refused.is_held_by_other_than(str(call.by)):
             await self._calls.record_refusal(refused, call.by)
@@ -409,10 +418,10 @@ class ClaimTools:
         next best one.
         """
         needs_other_work = message.reason in (
-            Reason.TAKEN,
-            Reason.NOT_HOLDER,
-            Reason.BLOCKED,
-            Reason.NOT_READY,
+            WorkRefusalReason.TAKEN,
+            WorkRefusalReason.NOT_HOLDER,
+            WorkRefusalReason.BLOCKED,
+            WorkRefusalReason.NOT_READY,
         )
         best = (
             self.backlog.find_best_issue(caller, None, ItemFilter(caller.works))
@@ -438,7 +447,9 @@ class ClaimTools:
         }
 
 
-def _build_work_call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkCalled:
+def _build_work_call(
+    caller: Caller, verb: WorkCallVerb, item: IssueId, token: int | None
+) -> WorkCalled:
     return WorkCalled(item, verb, caller.holder, resolve_claim_token(caller, item, token))
 
 

@@ -10,8 +10,8 @@ from contextlib import contextmanager
 
 from bot.errors import Outage
 from bot.features.claims.facts import ClaimRenewed, NoteAdded
-from bot.record.clients import InboxRead
-from bot.record.fact import OperatorAnswered
+from bot.record.clients import InboxMarkedRead
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.payload import Decided, Payload, Received
 from bot.system.files import get_open_file_limit
 from bot.system.notifier import Notifier
@@ -22,7 +22,7 @@ MIN_WAKE_INTERVAL_SECONDS = 0.05
 """The shortest pause between two rounds of waking the calls. After a longer round, the pause is as long as
 the round.
 """
-_FACTS_THAT_FREE_NO_WORK = (ClaimRenewed, NoteAdded, OperatorAnswered)
+_FACTS_THAT_FREE_NO_WORK = (ClaimRenewed, NoteAdded, TerminalCommandAnswered)
 
 
 class WaitingCalls:
@@ -40,7 +40,7 @@ class WaitingCalls:
 
     def on_entry_folded(self, payload: Payload | None) -> None:
         """Wake the waiting calls if this log entry may have made work available."""
-        if isinstance(payload, Received | InboxRead):
+        if isinstance(payload, Received | InboxMarkedRead):
             return
         if isinstance(payload, Decided) and all(
             isinstance(fact, _FACTS_THAT_FREE_NO_WORK) for fact in payload.facts

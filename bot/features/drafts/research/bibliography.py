@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from bot.features.drafts.research.matcher import CheckedReference, ReferenceVerdict
 from bot.features.drafts.research.paper_search import MAX_CHECKED_REFERENCES, PaperSearch
 from bot.features.drafts.research.references import (
-    Reference,
+    PaperReference,
     find_references,
     find_unparsed_entries,
 )
@@ -91,7 +91,7 @@ def _format_as_code(text: str, limit: int) -> str:
     return quote_as_code(text.replace("<!", "< !").replace("<?", "< ?"), limit)
 
 
-def _format_reference(reference: Reference) -> Markdown:
+def _format_reference(reference: PaperReference) -> Markdown:
     return Markdown(
         _format_citation(reference.title or reference.id, reference.authors, reference.year)
     )

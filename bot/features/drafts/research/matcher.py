@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 from enum import StrEnum
 
-from bot.features.drafts.research.references import Reference
+from bot.features.drafts.research.references import PaperReference
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.paper_library import Paper, extract_keywords, split_normalized_words
 
@@ -30,14 +30,14 @@ class ReferenceVerdict(StrEnum):
 class CheckedReference:
     """A reference with the verdict of its check, and the paper that was found for it."""
 
-    reference: Reference
+    reference: PaperReference
     verdict: ReferenceVerdict
     paper: Paper | None = None
     differs: tuple[str, ...] = ()
     """The names of the fields in which the reference and the paper differ, such as title, year and authors."""
 
 
-def compare_with_paper(reference: Reference, paper: Paper) -> CheckedReference:
+def compare_with_paper(reference: PaperReference, paper: Paper) -> CheckedReference:
     """Compare a reference with a paper. A field that either lacks does not count as different."""
     mismatches = {
         "title": reference.title and paper.title and not is_title_of_paper(reference.title, paper),
@@ -51,7 +51,7 @@ def compare_with_paper(reference: Reference, paper: Paper) -> CheckedReference:
     )
 
 
-def match_closest_paper(reference: Reference, papers: Iterable[Paper]) -> CheckedReference:
+def match_closest_paper(reference: PaperReference, papers: Iterable[Paper]) -> CheckedReference:
     """Compare ``reference`` with the best match among ``papers``. The verdict is "not found" if none is close
     enough.
     """
@@ -77,7 +77,7 @@ def normalize_title(title: str) -> str:
     return text.replace(" ", "").replace("z", "s").replace("our", "or").replace("ll", "l")
 
 
-def _score_match(reference: Reference, paper: Paper) -> float:
+def _score_match(reference: PaperReference, paper: Paper) -> float:
     """Score how well ``paper`` matches ``reference``. The score is 0 if the reference cannot mean this paper."""
     if reference.authors and not paper.authors:  # such as a chapter with a common title
         return 0

@@ -11,7 +11,7 @@ from bot.features.drafts.research.matcher import (
     match_closest_paper,
     normalize_title,
 )
-from bot.features.drafts.research.references import Reference
+from bot.features.drafts.research.references import PaperReference
 from bot.orchestrator.runtime.paper_library import (
     DOI,
     RESULTS_PER_PAGE,
@@ -39,7 +39,9 @@ class PaperSearch:
         self._preprints: dict[str, Paper | None] = {}
         """The paper that arXiv returned for each id that was asked for, or None if it has none."""
 
-    async def check_references(self, references: Sequence[Reference]) -> list[CheckedReference]:
+    async def check_references(
+        self, references: Sequence[PaperReference]
+    ) -> list[CheckedReference]:
         """Check each of ``references``. All their arXiv ids are looked up in one request."""
         ids = dict.fromkeys(
             reference.id
@@ -49,7 +51,7 @@ class PaperSearch:
         await self._fetch_preprints([*ids])
         return [await self.check_reference(reference) for reference in references]
 
-    async def check_reference(self, reference: Reference) -> CheckedReference:
+    async def check_reference(self, reference: PaperReference) -> CheckedReference:
         """Look up ``reference`` by its id, or else search for its title, and return the verdict.
 
         A search yields "not found" or "differs" only if both services answered, since either may have the

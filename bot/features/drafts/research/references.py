@@ -58,7 +58,7 @@ _SCHOLARLY_AUTHORS = re.compile(r"\bet al\b|\w, [A-Z]\.|\b[A-Z]\. [A-Z]\w")
 
 
 @dataclass(frozen=True, slots=True)
-class Reference:
+class PaperReference:
     """A reference to a paper, with the fields that somebody wrote."""
 
     title: str = ""
@@ -68,7 +68,7 @@ class Reference:
     id: str = ""
 
 
-def find_references(text: str) -> list[Reference]:
+def find_references(text: str) -> list[PaperReference]:
     """Return the distinct references to papers in ``text``, in order."""
     all_references = (
         reference
@@ -174,7 +174,7 @@ def _extract_paper_ids(entry: str) -> list[str]:
     ]
 
 
-def _parse_entry(entry: str, *, is_under_papers_heading: bool) -> list[Reference]:
+def _parse_entry(entry: str, *, is_under_papers_heading: bool) -> list[PaperReference]:
     """Return the references in one entry: one for each id, or one without an id if the entry reads as a citation."""
     ids = _extract_paper_ids(entry)
     dois = [*filter(DOI.fullmatch, ids)]
@@ -184,7 +184,7 @@ def _parse_entry(entry: str, *, is_under_papers_heading: bool) -> list[Reference
         or len(entry) > MAX_CITATION_CHARS
         or not (is_under_papers_heading or _SCHOLARLY_AUTHORS.search(entry))
     ):
-        return [Reference(id=paper_id) for paper_id in ids]
+        return [PaperReference(id=paper_id) for paper_id in ids]
     bullet = _BULLET.match(entry)
     line = _PAPER_ID.sub("", _URL.sub("", entry[bullet.end() if bullet else 0 :]))
     title, authors, year = parse_citation(line)
@@ -200,7 +200,7 @@ def _parse_entry(entry: str, *, is_under_papers_heading: bool) -> list[Reference
             authors = authors if scholarly else ()  # a label or a remark
     # a preprint is often older than the paper, so the year belongs to the DOI
     return [
-        Reference(title, authors, None if dois and paper_id not in dois else year, paper_id)
+        PaperReference(title, authors, None if dois and paper_id not in dois else year, paper_id)
         for paper_id in ids or [""]
     ]
 

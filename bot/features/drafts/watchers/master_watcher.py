@@ -5,7 +5,7 @@ nothing about hidden items. Both sides of the comparison are in the state, so th
 """
 
 from bot.features.drafts import stamps
-from bot.features.drafts.facts import Mark
+from bot.features.drafts.facts import StatusMark
 from bot.features.drafts.inbounds import DraftOutdated, MastersSeen
 from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.stamps import has_outdated_quotation
@@ -19,9 +19,9 @@ from bot.features.drafts.table import (
 from bot.features.drafts.writers import master_progress
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
@@ -40,7 +40,7 @@ ChangeReport = MastersSeen | DraftOutdated
 class MasterWatcher(FeatureWorker):
     """The worker that compares linked master issues with their last recorded state, and reports the changes."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._deferred_reports: dict[IssueId, tuple[ChangeReport, int]] = {}
         """For each issue, what the last comparison found, and how many comparisons in a row found something."""
@@ -62,7 +62,7 @@ class MasterWatcher(FeatureWorker):
         context = self._context
         changed = context.watch_state(lambda state: state.versions)
         context.watch_state(lambda state: state.imports, changed)
-        context.watch_state(lambda state: state.imports, imports := Signal(context.scheduler))
+        context.watch_state(lambda state: state.imports, imports := WakeSignal(context.scheduler))
         due: Instant | None = context.now
         while True:
             await self._record_link_changes()
@@ -177,7 +177,9 @@ class MasterWatcher(FeatureWorker):
         return MastersSeen(item, news, news=True) if has_waiting_news and not drafts else None
 
 
-def _is_draft_outdated(draft: Draft, current_marks: tuple[Mark, ...], readers: Audience) -> bool:
+def _is_draft_outdated(
+    draft: Draft, current_marks: tuple[StatusMark, ...], readers: Audience
+) -> bool:
     """Return whether ``draft`` can no longer be approved.
 
     An update is also outdated if its issue is closed, or if there is more news.

@@ -15,9 +15,9 @@ from bot.github.port import Call
 from bot.github.reader import build_next_page_call
 from bot.github.thumbs import build_thumbs_call, read_thumbs
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import run_with_restarts
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.link import Origin
 from bot.record.payload import Received
@@ -32,9 +32,9 @@ MAX_POLL_INTERVAL = HOUR
 class ProposalWatcher(FeatureWorker):
     """The worker that polls each open proposal for reactions, and reports when the proposal expires."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._wake_signals: dict[DraftId, Signal] = {}
+        self._wake_signals: dict[DraftId, WakeSignal] = {}
         """The watched proposals, each with the signal that wakes its coroutine."""
         self._logged_causes: dict[DraftId, set[str]] = {}
         """For each watched proposal, the causes of what was submitted to the log about it."""
@@ -47,7 +47,7 @@ class ProposalWatcher(FeatureWorker):
                 OPEN_DRAFTS.of(self._context.state).items(), key=itemgetter(0)
             ):
                 if draft.body is not None and draft_id not in self._wake_signals:
-                    self._wake_signals[draft_id] = Signal(self._context.scheduler)
+                    self._wake_signals[draft_id] = WakeSignal(self._context.scheduler)
                     watch = partial(self._watch_proposal, draft_id, draft_id in inherited)
                     self._context.scheduler.start(
                         run_with_restarts(self._context, "ProposalWatcher", watch)

@@ -11,12 +11,12 @@ from bot.features.drafts.inbounds import SectionDue
 from bot.features.drafts.stamps import stamp_source_items
 from bot.features.drafts.table import (
     LINK_THEORY_SECTIONS,
-    Section,
+    ApprovedSection,
     is_section_edited_by_person,
     list_open_drafts,
 )
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, ItemObserved, ItemRemoved, RepositoryObserved, RepositoryRemoved
@@ -31,11 +31,11 @@ _PURPOSE = DraftPurpose.LINK_THEORY
 class SectionUpdater(FeatureWorker):
     """The worker that requests a new draft for an automatically updated section when its sources have changed."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._changed = context.watch_state(LINK_THEORY_SECTIONS.of)
         context.watch_state(lambda state: state.own, self._changed)
-        self._indexed_sections: Table[IssueId, Section] | None = None
+        self._indexed_sections: Table[IssueId, ApprovedSection] | None = None
         self._dependents: dict[IssueId, set[IssueId]] = {}
         """For each item, the issues whose sections were made from it."""
         self._versions: dict[IssueId, Index] = {}

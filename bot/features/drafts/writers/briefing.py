@@ -11,7 +11,7 @@ from bot.crews.brief import (
     MAX_FACT_TEXT_LENGTH,
     MAX_FACTS_PER_BRIEF,
     Brief,
-    Theory,
+    PlanLineKind,
     TheoryFact,
     WorkFact,
 )
@@ -20,11 +20,11 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.record.link import Link
-from bot.record.observed import AppSeen
+from bot.record.observed import AppIdentitySeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.entries import CountsAsWork, Entry, EntryKind
+from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
+from bot.text.outline import read_outline_entries
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
@@ -35,9 +35,9 @@ MAX_PLAN_FACTS = MAX_FACTS_PER_BRIEF // 2
 """The most entries of the plan in a brief, so that the brief has space left for the work."""
 
 _FACT_KIND_BY_ENTRY_KIND = {
-    EntryKind.HEADING: Theory.HEADING,
-    EntryKind.TASK: Theory.TASK,
-    EntryKind.REFERENCE: Theory.REFERENCE,
+    OutlineEntryKind.HEADING: PlanLineKind.HEADING,
+    OutlineEntryKind.TASK: PlanLineKind.TASK,
+    OutlineEntryKind.REFERENCE: PlanLineKind.REFERENCE,
 }
 
 FactIdsByItem = Mapping[IssueId, FactId]
@@ -47,7 +47,7 @@ def build_brief(
     item: IssueId,
     purpose: DraftPurpose,
     audience: Audience,
-    app: AppSeen,
+    app: AppIdentitySeen,
     subjects: Sequence[IssueId] | None = None,
 ) -> Brief | None:
     """Build the brief for a draft about ``item``: the entries of its plan, and the work that is linked to it.
@@ -65,7 +65,7 @@ def build_brief(
     if snapshot is None or repository is None:
         return None
     grammar = name_lookup.get_thread_grammar(audience.state, app, repository)
-    entries = read_entries(
+    entries = read_outline_entries(
         parse_markdown(strip_sections(words or "")),
         grammar,
         MAX_FACT_TEXT_LENGTH,
@@ -109,12 +109,12 @@ def build_brief(
     )
 
 
-def _demote_uncounted_task(entry: Entry) -> Entry:
+def _demote_uncounted_task(entry: OutlineEntry) -> OutlineEntry:
     """Turn a task that does not count as work, such as one under "Out of scope", into a plain line without a
     checkbox.
     """
-    is_uncounted = entry.kind is EntryKind.TASK and entry.counts is CountsAsWork.NOWHERE
-    return replace(entry, kind=EntryKind.REFERENCE, ticked=None) if is_uncounted else entry
+    is_uncounted = entry.kind is OutlineEntryKind.TASK and entry.counts is WhereCountsAsWork.NOWHERE
+    return replace(entry, kind=OutlineEntryKind.REFERENCE, ticked=None) if is_uncounted else entry
 
 
 def _map_lines_to_items(
@@ -124,7 +124,7 @@ def _map_lines_to_items(
     plan_entries = PLAN_ENTRIES.of(audience.state).get(item)
     if plan_entries is None or audience.words(plan_entries.text) != text:
         return {}
-    listing = audience.work.get_listing(item)
+    listing = audience.work.get_plan_entry_listing(item)
     # A draft marks work that was found by its words, so that must not look as if the line named it.
     return {
         entry.start: entry.items
@@ -134,7 +134,7 @@ def _map_lines_to_items(
 
 
 def _build_plan_fact(
-    number: int, entry: Entry, fact_ids: FactIdsByItem, items: Sequence[IssueId]
+    number: int, entry: OutlineEntry, fact_ids: FactIdsByItem, items: Sequence[IssueId]
 ) -> TheoryFact:
     parent_id = None if entry.under is None else FactId(f"T{entry.under + 1}")
     return TheoryFact(
@@ -147,7 +147,7 @@ def _build_plan_fact(
     )
 
 
-def _resolve_mentioned_items(entry: Entry, audience: Audience) -> list[IssueId]:
+def _resolve_mentioned_items(entry: OutlineEntry, audience: Audience) -> list[IssueId]:
     state = audience.state
     repository = audience.where
     results = (

@@ -13,7 +13,7 @@ from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.findings import compute_findings
 from bot.crews.port import Finished, Job, Reservation, Step
-from bot.crews.proposal import Question
+from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen
@@ -27,16 +27,16 @@ from bot.frozen import replace
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Received
 from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
 from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
-from bot.state.fold.facts import Fold
+from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
 
@@ -82,7 +82,7 @@ def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> st
     return f"draft {booking.draft}: {cost} are booked for its next step"
 
 
-FOLD = Fold(CostBooked, _fold_cost_booking)
+FOLD = FactFold(CostBooked, _fold_cost_booking)
 LOG_DESCRIPTIONS = (
     LogDescription(CrewBooked, _describe_booking),
     LogDescription(CostBooked, _describe_booking),
@@ -100,7 +100,7 @@ class DraftRunner(DraftWriter):
     """The purposes that the runner writes besides ``purpose``."""
     persistent = True
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._reserved_budgets = context.reserved_model_budgets
         """What each draft may use of the day's budget. All runners share this."""
@@ -154,7 +154,7 @@ class DraftRunner(DraftWriter):
                 raise NoDraft(CrewFault.EMPTY)
             return text, tuple(sorted(report.cited_items))
         crew_findings = compute_findings(
-            crew_brief, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE
+            crew_brief, finished.pairs, guessed=finished.engine is DraftAuthorKind.TEMPLATE
         )
         if not crew_findings:
             raise NoDraft(CrewFault.NO_PLAN)
@@ -216,7 +216,7 @@ class DraftRunner(DraftWriter):
         await self._context.wait_for_decision(cause)
 
     async def _run_crew(
-        self, name: DraftId, ask: Callable[[Question], Awaitable[str]] | None = None
+        self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None = None
     ) -> Finished:
         """Run a crew, continuing after the steps that are in the log, and return its result.
 
@@ -226,7 +226,7 @@ class DraftRunner(DraftWriter):
         if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not (
             crew_brief.theory and crew_brief.work
         ):
-            return Finished((), DraftEngine.TEMPLATE)
+            return Finished((), DraftAuthorKind.TEMPLATE)
         logged_steps = tuple(
             Step(step, words)
             for step, text in draft.steps[1:]

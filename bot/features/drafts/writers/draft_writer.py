@@ -6,11 +6,11 @@ from typing import ClassVar
 from bot.features.drafts.inbounds import CrewReported, NotesRead, make_report_cause
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, PapersChecked
+from bot.record.draft import BibliographyPapersChecked, CrewFault, DraftAuthorKind, DraftPurpose
 from bot.record.payload import Received
 from bot.record.text import Text
 from bot.vocabulary import DraftId, IssueId
@@ -29,7 +29,7 @@ class DraftWriter(FeatureWorker):
 
     purpose: ClassVar[DraftPurpose]
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._cancel_callbacks: dict[DraftId, Callable[[], object]] = {}
         """For each draft that is being written, the function that cancels its coroutine."""
@@ -54,7 +54,7 @@ class DraftWriter(FeatureWorker):
                     self._cancel_callbacks[name] = writer.cancel
             await drafts_changed.wait()
 
-    def _watch_requests(self) -> Signal:
+    def _watch_requests(self) -> WakeSignal:
         """Return a signal that is set whenever a draft may be able to begin."""
         return self._context.watch_state(OPEN_DRAFTS.of)
 
@@ -89,12 +89,14 @@ class DraftWriter(FeatureWorker):
         draft = self._get_unwritten_draft(name)
         if draft is not None:
             failure_report = CrewReported(
-                name, draft.item, DraftEngine.TEMPLATE, None, None, trouble=trouble, fault=fault
+                name, draft.item, DraftAuthorKind.TEMPLATE, None, None, trouble=trouble, fault=fault
             )
             await self._log_report(failure_report)
 
     async def _log_report(
-        self, report: CrewReported | NotesRead | PapersChecked, texts: tuple[Text, ...] = ()
+        self,
+        report: CrewReported | NotesRead | BibliographyPapersChecked,
+        texts: tuple[Text, ...] = (),
     ) -> None:
         """Submit the result of a draft to the log, and wait until it is decided."""
         cause = make_report_cause(report.draft)
@@ -115,7 +117,7 @@ class DraftWriter(FeatureWorker):
         return build_item_audience(item, self._context)
 
 
-def build_item_audience(item: IssueId, context: Context) -> Audience:
+def build_item_audience(item: IssueId, context: WorkerContext) -> Audience:
     """Return the audience that consists of the readers of the repository of ``item``."""
     repository = context.state.repositories[item.repo].snapshot
     return Audience(context.state, context.words, context.pages, repository)

@@ -21,13 +21,13 @@ from bot.orchestrator.inputs.decision_needs import (
     ask_github,
 )
 from bot.record.action import make_action_id
-from bot.record.detail import Detail
+from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
 from bot.vocabulary import CommentId
 
 
 @kind("draft-answered-before")
-class AnsweredBefore(Detail):
+class AnsweredBefore(FeatureDetail):
     """Records that ``comment`` on GitHub has already answered the command that requested a draft."""
 
     comment: CommentId

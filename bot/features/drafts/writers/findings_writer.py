@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import count
 
 from bot.errors import Outage
-from bot.features.drafts.facts import Quoted
+from bot.features.drafts.facts import QuotedSession
 from bot.features.drafts.inbounds import NotesRead
 from bot.features.drafts.proposal_check import fetch_current_section_text
 from bot.features.drafts.session_quotes import make_notes_place
@@ -17,8 +17,8 @@ from bot.record.session import Note, NoteKind, SessionId
 from bot.record.text import Text, make_salted_text
 from bot.state.feature_tables.sessions import (
     SESSIONS,
-    Session,
     SessionContents,
+    SessionRecord,
     list_item_sessions,
     load_logged_notes,
 )
@@ -148,7 +148,7 @@ class FindingsWriter(DraftWriter):
                 sorted({text_ids[note.key] for note in shown_notes if note.key in text_ids})
             )
             quotes.append(
-                Quoted(session_id, session.closed is not None, len(session.erasures), texts)
+                QuotedSession(session_id, session.closed is not None, len(session.erasures), texts)
             )
         if words == earlier:
             return NotesRead(name, item, None, unheard=unheard), ()
@@ -165,7 +165,9 @@ class FindingsWriter(DraftWriter):
             unheard=unheard,
         ), (body,)
 
-    def _select_sessions(self, draft: Draft, section_text: str) -> list[tuple[SessionId, Session]]:
+    def _select_sessions(
+        self, draft: Draft, section_text: str
+    ) -> list[tuple[SessionId, SessionRecord]]:
         """Return the sessions to include, oldest first: those that wait for this draft.
 
         If a person asked for the draft, the current session and all that have no part in the section yet are
@@ -187,7 +189,7 @@ class FindingsWriter(DraftWriter):
         ]
 
     async def _read_session_notes(
-        self, session_id: SessionId, session: Session
+        self, session_id: SessionId, session: SessionRecord
     ) -> tuple[SessionContents, dict[str, TextId]]:
         """Return the notes of a session, and the text id of each logged note by its key.
 

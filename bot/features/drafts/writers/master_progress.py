@@ -5,7 +5,7 @@ It uses only what the readers of that issue may know.
 
 from collections.abc import Iterable, Iterator
 
-from bot.features.drafts.facts import Mark, Status
+from bot.features.drafts.facts import Status, StatusMark
 from bot.features.drafts.table import get_seen_marks
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
@@ -49,7 +49,9 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     total = plan_progress.total
     left = tuple(sorted(filter(audience.is_open, work)))
     tasks = tuple(
-        audience.get_entry_texts(item, [task for task in plan_progress.tasks if not task.ticked])
+        audience.get_entry_texts(
+            item, [task for task in plan_progress.tasks_without_issue if not task.ticked]
+        )
     )
     blockers = tuple(blocker.item for blocker in audience.work.find_blockers(item))
     if not audience.is_open(item):
@@ -99,16 +101,16 @@ def find_linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link
     }
 
 
-def list_current_marks(item: IssueId, audience: Audience) -> Iterator[Mark]:
+def list_current_marks(item: IssueId, audience: Audience) -> Iterator[StatusMark]:
     """Yield marks for the status and the closed work of each master issue that is watched for ``item``."""
     for master in list_watched_masters(item, audience):
         yield from _list_marks_of_master(master, audience)
 
 
-def _list_marks_of_master(master: IssueId, audience: Audience) -> Iterator[Mark]:
+def _list_marks_of_master(master: IssueId, audience: Audience) -> Iterator[StatusMark]:
     snapshot = compute_progress(master, audience)
-    yield Mark(master, master, snapshot.status)
-    yield from (Mark(master, ended_item, Status.DONE) for ended_item in snapshot.ended)
+    yield StatusMark(master, master, snapshot.status)
+    yield from (StatusMark(master, ended_item, Status.DONE) for ended_item in snapshot.ended)
 
 
 def is_first_import_running(audience: Audience) -> bool:
@@ -143,8 +145,8 @@ def list_watched_masters(item: IssueId, audience: Audience) -> Iterable[IssueId]
 
 
 def diff_marks(
-    before: Iterable[Mark], after: Iterable[Mark]
-) -> tuple[tuple[Mark, ...], tuple[Mark, ...]]:
+    before: Iterable[StatusMark], after: Iterable[StatusMark]
+) -> tuple[tuple[StatusMark, ...], tuple[StatusMark, ...]]:
     """Compare two sets of marks, and return the changed marks in two groups.
 
     The first group is for the master issues that only one side has, because they were linked or unlinked. The
@@ -155,7 +157,7 @@ def diff_marks(
     )
     masters_in_both = {master for master, item in old.keys() & new.keys() if master == item}
     changed = [
-        Mark(*key, new.get(key)) for key in sorted(old | new) if old.get(key) != new.get(key)
+        StatusMark(*key, new.get(key)) for key in sorted(old | new) if old.get(key) != new.get(key)
     ]
     return (
         tuple(mark for mark in changed if mark.master not in masters_in_both),
@@ -163,7 +165,9 @@ def diff_marks(
     )
 
 
-def apply_mark_changes(before: Iterable[Mark], changes: Iterable[Mark]) -> tuple[Mark, ...]:
+def apply_mark_changes(
+    before: Iterable[StatusMark], changes: Iterable[StatusMark]
+) -> tuple[StatusMark, ...]:
     """Return the marks ``before`` with ``changes`` applied. A change without a status removes its mark."""
     latest = {(mark.master, mark.item): mark for mark in (*before, *changes)}
     return tuple(latest[key] for key in sorted(latest) if latest[key].status is not None)

@@ -15,7 +15,12 @@ from bot.orchestrator.runtime.paper_library import (
     ServiceUnavailable,
     split_normalized_words,
 )
-from bot.record.draft import CrewFault, DraftPurpose, PapersChecked, SyncOutcome
+from bot.record.draft import (
+    BibliographyCheckOutcome,
+    BibliographyPapersChecked,
+    CrewFault,
+    DraftPurpose,
+)
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import strip_sections
@@ -45,7 +50,9 @@ class PapersWriter(DraftWriter):
         language = self._build_audience(item).language
         result = await build_bibliography(text, self._read_domain_slug(draft), library, language)
         if not self._may_query_outside_services(item):
-            await self._log_report(PapersChecked(name, item, SyncOutcome.PRIVATE))
+            await self._log_report(
+                BibliographyPapersChecked(name, item, BibliographyCheckOutcome.PRIVATE)
+            )
             return
         for service, reason in result.away.items():
             context.warn(f"draft {name}: {service} is away: {reason}")
@@ -53,7 +60,7 @@ class PapersWriter(DraftWriter):
         body = make_salted_text(
             result.text, self._gather_dependencies.salt(), Place(item.repo, item.number)
         )
-        report = PapersChecked(
+        report = BibliographyPapersChecked(
             draft=name,
             item=item,
             outcome=outcome,
@@ -77,7 +84,9 @@ class PapersWriter(DraftWriter):
             typed = (self._context.words(typed.text) or "")[typed.start : typed.end]
         return "-".join(split_normalized_words(typed))[:60]
 
-    async def _classify_outcome(self, item: IssueId, result: Bibliography) -> SyncOutcome:
+    async def _classify_outcome(
+        self, item: IssueId, result: Bibliography
+    ) -> BibliographyCheckOutcome:
         """Decide what becomes of a new bibliography, for example that it is unchanged or is to be proposed.
 
         An incomplete result never replaces an earlier one.
@@ -94,15 +103,15 @@ class PapersWriter(DraftWriter):
             if draft.body and not has_cited_item_changed(draft, context.state)
         ]
         if result.away and (result.empty or existing_texts or proposed_texts):
-            return SyncOutcome.AWAY
+            return BibliographyCheckOutcome.AWAY
         if any(is_same_text(result.text, text) for text in existing_texts):
-            return SyncOutcome.UNCHANGED
+            return BibliographyCheckOutcome.UNCHANGED
         if result.text in proposed_texts:
-            return SyncOutcome.WAITING
+            return BibliographyCheckOutcome.WAITING
         if result.empty and not existing_texts:
-            return SyncOutcome.EMPTY
+            return BibliographyCheckOutcome.EMPTY
         muted = get_silence_end(item, context.state) > context.now
-        return SyncOutcome.MUTED if muted else SyncOutcome.PROPOSED
+        return BibliographyCheckOutcome.MUTED if muted else BibliographyCheckOutcome.PROPOSED
 
     async def _fetch_existing_texts(self, item: IssueId) -> tuple[str | None, ...]:
         """Return the bibliography section as it was approved and as it is now.

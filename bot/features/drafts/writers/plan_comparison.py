@@ -7,23 +7,23 @@ import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
 from bot.crews.brief import Brief, WorkFact
-from bot.crews.findings import Finding, Found, counts_as_work
+from bot.crews.findings import Found, PlanItemVerdict, counts_as_work
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.text.escape import escape_for_github, quote_as_code
 from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import FactId, IssueId, ItemState
 
 FINDING_ORDER = (
-    Finding.CONTRADICTION,
-    Finding.DOUBT,
-    Finding.UNDERWAY,
-    Finding.DONE,
-    Finding.MISSING,
-    Finding.UNPLANNED,
+    PlanItemVerdict.CONTRADICTION,
+    PlanItemVerdict.DOUBT,
+    PlanItemVerdict.UNDERWAY,
+    PlanItemVerdict.DONE,
+    PlanItemVerdict.MISSING,
+    PlanItemVerdict.UNPLANNED,
 )
 """The order in which the kinds of findings are shown. What needs a person's attention comes first."""
 MAX_SECTION_CHARS = 30_000
@@ -99,7 +99,7 @@ def list_cited_items(brief: Brief, findings: Sequence[Found]) -> tuple[IssueId, 
 @dataclass(frozen=True, slots=True)
 class _FindingRenderer:
     say: TemplateMacros
-    engine: DraftEngine
+    engine: DraftAuthorKind
     name: ItemNameRenderer
 
     def render_sentence(self, finding: Found) -> str:
@@ -125,7 +125,7 @@ class _FindingRenderer:
         return self.say.planned(
             item=_trust_as_markdown(entry_quote),
             states=[*self._render_work_by_state(finding, with_titles=not entry_quote)],
-            disagrees=finding.finding in (Finding.CONTRADICTION, Finding.DOUBT),
+            disagrees=finding.finding in (PlanItemVerdict.CONTRADICTION, PlanItemVerdict.DOUBT),
             ticked=ticked,
         )
 

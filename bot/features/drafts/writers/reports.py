@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, groupby
 from textwrap import wrap
 
-from bot.crews.brief import Brief, Theory, TheoryFact
+from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.port import Finished
 from bot.features.drafts.facts import Status
 from bot.features.drafts.table import SECTION_TABLES, Draft, get_seen_marks
@@ -21,7 +21,7 @@ from bot.features.drafts.writers.master_progress import (
 from bot.features.drafts.writers.plan_comparison import render_signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
-from bot.record.draft import DraftEngine, DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.text.escape import escape_for_github
 from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown
@@ -50,7 +50,7 @@ class WorkReport:
         """For each item in the brief, the entries of the plan that name it or were matched with it."""
         self._inferred_pairs: set[tuple[IssueId, TheoryFact]] = set()
         """The pairs of an item and a plan entry that were matched although the entry does not name the item."""
-        self._engine = DraftEngine.TEMPLATE
+        self._engine = DraftAuthorKind.TEMPLATE
         self._has_inferred_marker = False
         self._omitted_count = 0
         self._quoted_entries: set[str] = set()
@@ -148,7 +148,7 @@ class WorkReport:
             entries = (
                 statement
                 for statement in self._statements_by_item[item]
-                if statement.kind is not Theory.REFERENCE
+                if statement.kind is not PlanLineKind.REFERENCE
             )
             groups.setdefault(next(entries, None) or item, []).append(item)
         for key, (first, *others) in groups.items():

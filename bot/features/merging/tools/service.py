@@ -10,9 +10,9 @@ from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
     ListMerge,
     MergeList,
+    MergeListRow,
     RequestMerge,
-    Row,
-    Shown,
+    ShownPull,
 )
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import (
@@ -30,7 +30,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.ci_runs import (
-    Blame,
+    CheckFailureCause,
     blame_failure,
     list_failed_head_runs,
     needs_person_to_rerun,
@@ -149,7 +149,7 @@ async def request_merge(
         raise UserMistake(STANDS_BACK_MESSAGE)
     listing = await fetch_merge_listing(item, audience, send)
     current = {
-        Shown(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
+        ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
         for pinned in listing.pin_pulls()
     }
     if changed := [shown.item for shown in arguments.pulls if shown not in current]:
@@ -177,13 +177,15 @@ def _make_audience(caller: Caller) -> Audience:
     return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
 
 
-def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> Row:
+def _make_row(
+    pinned: PinnedPull, audience: Audience, stage: str = "", note: str = ""
+) -> MergeListRow:
     repository = audience.state.repositories[pinned.pull.repo].snapshot.name
     ref = IssueRef(repository, pinned.pull.number)
     title = audience.get_title_text(pinned.pull) or ""
     section = "pull" if is_pull(pinned.pull, audience) else "issues"
     url = f"{audience.pages}/{ref.repo}/{section}/{ref.number}"
-    return Row(
+    return MergeListRow(
         item=str(ref),
         title=title,
         url=url,
@@ -200,7 +202,9 @@ def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     state = audience.state
     if pinned.stage is MergeStage.WAITING:
         for run in list_failed_head_runs(pinned.pull, state):
-            if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
+            if blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED and needs_person_to_rerun(
+                run
+            ):
                 repository = state.repositories[pinned.pull.repo].snapshot.name
                 address = Markdown(f"{audience.pages}/{repository}/{run.page_path}")
                 return str(say.press_rerun(address=address))

@@ -2,7 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.features.plan_files.arguments import FileConfirmed, FileNamed, Preview
+from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.master_issue import PlanFile, find_master_issue
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.reading import read_plan_file
@@ -14,7 +14,7 @@ from bot.state.visibility import may_show_code
 from bot.vocabulary import RepoId, RepoName, Visibility
 
 
-async def preview_file(caller: Caller, file_named: FileNamed) -> Preview:
+async def preview_file(caller: Caller, file_named: FileNamed) -> MasterIssuePreview:
     """Return a preview of the master issue that would be written for a plan file. Raises UserMistake or Outage."""
     return _build_preview(caller, await _load_plan_file(caller, file_named))
 
@@ -66,7 +66,7 @@ def _identify_local_file(
     return path, target, None
 
 
-def _build_preview(caller: Caller, file: PlanFile) -> Preview:
+def _build_preview(caller: Caller, file: PlanFile) -> MasterIssuePreview:
     state = caller.state
     plan = file.plan
     issue = find_master_issue(file, state, caller.get_stored_text)
@@ -74,7 +74,7 @@ def _build_preview(caller: Caller, file: PlanFile) -> Preview:
     if issue is not None and is_changed:
         require_open_issue(issue, file, state)
     repo = issue.item.repo if issue else file.target
-    return Preview(
+    return MasterIssuePreview(
         repository=str(state.repositories[repo].snapshot.name),
         title=plan.title,
         version=plan.version,

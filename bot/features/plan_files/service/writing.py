@@ -19,7 +19,7 @@ from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import append_with_retry
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
-from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
+from bot.record.inbound import Actor, DashboardCommandSubmitted, ItemChange, ItemWritten, Source
 from bot.record.payload import Done, Received
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.model import State
@@ -58,7 +58,7 @@ async def split_file(
     if issue is not None and issue.mark.version == file.plan.version:
         return issue.item
     item = await write_master_issue(calls, by, file)
-    await calls.submit_and_await_decision(CommandSubmitted(item, by, ("split",)))
+    await calls.submit_and_await_decision(DashboardCommandSubmitted(item, by, ("split",)))
     return item
 
 
@@ -112,12 +112,14 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
             )
         await calls.replica.wait_until(lambda: _has_file_version(find_issue(), file))
     if issue.item not in TRACKED_MASTERS.of(calls.replica.state):
-        await calls.submit_and_await_decision(CommandSubmitted(issue.item, by, ("track",)))
+        await calls.submit_and_await_decision(DashboardCommandSubmitted(issue.item, by, ("track",)))
     # A text that ecos wrote states no links, so they are made by commands in the person's name.
     # These check rights and readers as usual.
     for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
         link_command = ("link", str(get_issue_ref(calls.replica.state, part)), "as", "contains")
-        await calls.submit_and_await_decision(CommandSubmitted(issue.item, by, link_command))
+        await calls.submit_and_await_decision(
+            DashboardCommandSubmitted(issue.item, by, link_command)
+        )
     return issue.item
 
 
@@ -158,7 +160,9 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
         marks=fetched_issue.marks,
     )
     cause = f"call:{calls.salt().hex()}"
-    await append_with_retry(calls.ports.log, codec.encode(Received(written), cause, (title, body)))
+    await append_with_retry(
+        calls.ports.log, codec.encode_as_proposal(Received(written), cause, (title, body))
+    )
     await calls.replica.wait_until(lambda: item in calls.replica.state.items)
 
 

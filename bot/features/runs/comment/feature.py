@@ -13,17 +13,22 @@ from bot.github.writes.maintained_comment import (
     update_maintained_comment,
 )
 from bot.github.writes.marker import hash_text
-from bot.github.writes.task import Performed, Task
-from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.github.writes.task import WritePerformed, WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
-from bot.record.action import Action, Aspect, Refresh
-from bot.record.clients import AttemptEnding
+from bot.record.action import Action, Aspect, RefreshItemAspect
+from bot.record.clients import AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
@@ -86,10 +91,14 @@ def _list_due_refreshes(
         must_be_deleted = (item, RUN_COMMENT) in state.own and not is_adopted(item.repo, state)
         if must_be_deleted or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
-    yield from (Refresh(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
+    yield from (
+        RefreshItemAspect(item, RUN_COMMENT) for item in sorted(items) if item in state.items
+    )
 
 
-def _attach_comment_text(task: Task, action: Refresh, audience: Audience) -> Task:
+def _attach_comment_text(
+    task: WriteTask, action: RefreshItemAspect, audience: Audience
+) -> WriteTask:
     """Return ``task`` with the text that the run comment should have, and with the id of the existing comment."""
     own_comment = audience.state.own.get((action.item, RUN_COMMENT))
     return replace(
@@ -99,7 +108,7 @@ def _attach_comment_text(task: Task, action: Refresh, audience: Audience) -> Tas
     )
 
 
-def _compute_earliest_write_time(action: Refresh, context: Context) -> Instant:
+def _compute_earliest_write_time(action: RefreshItemAspect, context: WorkerContext) -> Instant:
     """Return the earliest time at which the run comment may be written.
 
     The write is delayed while another change may come soon, so that both changes are written together.
@@ -113,7 +122,7 @@ def _compute_earliest_write_time(action: Refresh, context: Context) -> Instant:
         last_attempt = run.attempts[-1]
         if last_attempt.ended is None:
             waits.append((last_attempt.began, SHORT_ATTEMPT_DURATION))
-        elif last_attempt.ending is not AttemptEnding.PULL_REQUEST and run.need is None:
+        elif last_attempt.ending is not AgentAttemptEnding.PULL_REQUEST and run.need is None:
             waits.append((last_attempt.ended, gap))
     return Instant(
         max(
@@ -123,7 +132,7 @@ def _compute_earliest_write_time(action: Refresh, context: Context) -> Instant:
     )
 
 
-def _skip_if_unchanged(task: Task, state: State) -> Performed | None:
+def _skip_if_unchanged(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt that needs no request if the comment already has the right text, or None if it must be
     written.
     """
@@ -131,7 +140,7 @@ def _skip_if_unchanged(task: Task, state: State) -> Performed | None:
     text_digest = None if task.text is None else hash_text(task.text)
     if task.tries.uncertain or text_digest != (own_comment.text if own_comment else None):
         return None
-    return Performed(
+    return WritePerformed(
         status=0, comment=task.comment, text=text_digest, as_of=task.as_of, already=True
     )
 
@@ -139,10 +148,10 @@ def _skip_if_unchanged(task: Task, state: State) -> Performed | None:
 RUN_COMMENT_FEATURE = Feature(
     write_kinds=(
         WriteKind(
-            action=Refresh,
+            action=RefreshItemAspect,
             aspect=RUN_COMMENT,
             target=make_item_target("links"),  # after a transfer, the old comment is deleted first
-            urgency=Urgency.KEPT,
+            urgency=WritePriority.KEPT,
             late_duplicate=LateWriteHarm.TWIN,
             perform=update_maintained_comment,
             settle=settle_maintained_comment,

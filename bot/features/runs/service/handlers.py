@@ -38,22 +38,22 @@ from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.orchestrator.runtime.freshness import Staleness
-from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding, Grant
+from bot.orchestrator.runtime.freshness import StalenessSummary
+from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding, ApiTokenGrant
 from bot.record.policy import AGENT_NAME_PATTERN, Agent
 from bot.record.text import Text
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
-    Booking,
+    AttemptBooking,
     InterventionReason,
     ProfilePause,
     find_attempt,
     find_booking,
     find_intervention_reason,
 )
-from bot.state.feature_tables.claims import Holder, find_closing_pull
+from bot.state.feature_tables.claims import ClaimHolder, find_closing_pull
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
@@ -62,7 +62,7 @@ from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 COST_STEPS_PER_ALLOWANCE = 20
 """A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
@@ -99,12 +99,12 @@ class RunService:
         item = await self._resolve_item_when_fresh(caller, params.item)
         return requesting.is_plan(item, caller.build_work_model())
 
-    async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.Inspection:
+    async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.InspectionResult:
         """Describe what the named issue, or each issue of the named plan, lacks before an agent may take it."""
         item = await self._resolve_item_when_fresh(caller, params.item)
         issues = requesting.list_issues_to_run(item, caller.build_work_model())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
-        return types.Inspection(caller.state.policy.agent_rules.label, tuple(candidates))
+        return types.InspectionResult(caller.state.policy.agent_rules.label, tuple(candidates))
 
     async def _resolve_item_when_fresh(self, caller: Caller, reference: str) -> IssueId:
         """Resolve a reference to an item once ecos has caught up with GitHub, since the item may be new.
@@ -112,7 +112,7 @@ class RunService:
         Raises UserMistake or Outage.
         """
 
-        def check_staleness() -> Staleness | None:
+        def check_staleness() -> StalenessSummary | None:
             try:
                 return self._stale_work.check_plan(caller, caller.resolve_item(reference))
             except UserMistake:
@@ -152,7 +152,7 @@ class RunService:
         slot = await _build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
         return await self._starter.wait_for_job(slot, params)
 
-    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.Preview:
+    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
         """Return the jobs that a runner would start, each with the context that its agent would get. Nothing
         is started.
         """
@@ -170,14 +170,14 @@ class RunService:
             }
             for job in preview.jobs
         ]
-        return types.Preview(preview.jobs, preview.message, tuple(contexts))
+        return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
-    async def list_runs(self, caller: Caller, params: types.List) -> types.Listing:
+    async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
         return listing.build_listing(caller, params, self._starter.declared_limits)
 
     async def list_sibling_repositories(
         self, caller: Caller, params: types.ListSiblings
-    ) -> types.Siblings:
+    ) -> types.SiblingRepositories:
         return await list_siblings(
             await _build_agent_caller_for_dry_run(caller, params.profile), params
         )
@@ -227,7 +227,7 @@ class RunService:
         slots = dict(account.chosen).get("slots")
         if booking is None:
             return types.BeatResult(
-                slots=slots, stop=AttemptEnding.STOPPED, message="the attempt has ended"
+                slots=slots, stop=AgentAttemptEnding.STOPPED, message="the attempt has ended"
             )
         booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
         seconds_left = compute_remaining(booking.most_time, booking.time, 1000)
@@ -237,15 +237,15 @@ class RunService:
             _find_interruption(caller, booking) or external_stop or change_stop or (None, "")
         )
         if stop is None and 0 in (seconds_left, dollars_left):
-            stop = AttemptEnding.LIMIT
+            stop = AgentAttemptEnding.LIMIT
             message = f"its {'time' if seconds_left == 0 else 'money'} is used up"
         if (
             staleness
             and staleness.is_lasting
             and params.text_digest
-            and stop in (None, AttemptEnding.LIMIT)
+            and stop in (None, AgentAttemptEnding.LIMIT)
         ):
-            stop = AttemptEnding.PUSH_FAILED
+            stop = AgentAttemptEnding.PUSH_FAILED
             message = staleness.message.rstrip(".")
         return types.BeatResult(
             slots=slots,
@@ -257,8 +257,8 @@ class RunService:
         )
 
     async def _find_stop_for_competing_pull(
-        self, caller: Caller, booking: Booking
-    ) -> tuple[AttemptEnding, str] | None:
+        self, caller: Caller, booking: AttemptBooking
+    ) -> tuple[AgentAttemptEnding, str] | None:
         """Return an ending and a message if somebody else has meanwhile opened a pull request for the
         attempt's issue.
         """
@@ -272,7 +272,7 @@ class RunService:
             if pull.id.repo != item.repo or not is_runner_branch(
                 await fetch_pull_branch(caller, pull.id), item, caller.state
             ):
-                return AttemptEnding.STOPPED, "somebody else's pull request closes the issue"
+                return AgentAttemptEnding.STOPPED, "somebody else's pull request closes the issue"
             self._own_pulls.append((item, pull.id))
         return None
 
@@ -282,14 +282,14 @@ class RunService:
         """
         caller = await _build_agent_caller(caller, params.profile)
         ending = params.ending
-        if (ending is AttemptEnding.PULL_REQUEST) and params.pull_request is None:
+        if (ending is AgentAttemptEnding.PULL_REQUEST) and params.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
         profile = caller.holder.agent
         if (booking := find_booking(profile, Index(params.token), caller.state)) is None:
             await self._record_late_cost(caller, params)
             return types.EndResult("The attempt had ended already.")
         item = booking.item
-        if ending not in (AttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
+        if ending not in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
             stop = _find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
                 caller, booking
             )
@@ -319,17 +319,25 @@ class RunService:
         if need and find_intervention_reason(item, caller.state):
             return types.EndResult(f"It waits for a person: {HOLD_REASON_TEXTS[need]}.", asked=True)
         return types.EndResult(
-            "It is in review." if ending is AttemptEnding.PULL_REQUEST else "It is given back."
+            "It is in review." if ending is AgentAttemptEnding.PULL_REQUEST else "It is given back."
         )
 
     def _add_delivery(
-        self, caller: Caller, call: EndCalled, booking: Booking, delivered: types.Delivered | None
+        self,
+        caller: Caller,
+        call: EndCalled,
+        booking: AttemptBooking,
+        delivered: types.PushedWork | None,
     ) -> tuple[EndCalled, list[Text]]:
         """Return ``call`` extended by what the runner pushed, and the texts that must be stored with it.
 
         These texts are erased together with the issue.
         """
-        if delivered is None or call.pull is None or call.ending is not AttemptEnding.PULL_REQUEST:
+        if (
+            delivered is None
+            or call.pull is None
+            or call.ending is not AgentAttemptEnding.PULL_REQUEST
+        ):
             return call, []
         summary, tests = (
             self._calls.build_text(words, call.item) if words else None
@@ -354,7 +362,7 @@ class RunService:
         """
         caller = await _build_agent_caller(caller, params.profile)
         repo = await caller.access.resolve_repository(caller.grant, params.repository)
-        failure = AttemptEnding(params.failure) if params.failure else None
+        failure = AgentAttemptEnding(params.failure) if params.failure else None
         await self._calls.submit_and_await_decision(
             BaseCalled(caller.holder.agent, params.runner, repo, failure)
         )
@@ -437,7 +445,9 @@ async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> C
     """
     is_terminal = caller.grant == OPERATOR_GRANT
     name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
-    agent = await build_caller(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+    agent = await build_caller(
+        ApiTokenGrant(name, agent=True, instance=slot), caller.access, caller.ports
+    )
     return replace_fields(agent, for_terminal=is_terminal)
 
 
@@ -448,12 +458,12 @@ async def _build_agent_caller_for_dry_run(caller: Caller, profile: str) -> Calle
     """
     if caller.grant == OPERATOR_GRANT and find_agent_by_name(profile, caller.state) is None:
         return replace_fields(
-            caller, holder=Holder(_validate_profile_name(profile)), for_terminal=True
+            caller, holder=ClaimHolder(_validate_profile_name(profile)), for_terminal=True
         )
     return await _build_agent_caller(caller, profile)
 
 
-def _build_issue_scoped_caller(caller: Caller, job: types.Job) -> Caller:
+def _build_issue_scoped_caller(caller: Caller, job: types.RunnerJob) -> Caller:
     """Return a caller with the rights that the token for the job's issue would give.
 
     The agent need not be registered yet.
@@ -461,11 +471,11 @@ def _build_issue_scoped_caller(caller: Caller, job: types.Job) -> Caller:
     item = caller.resolve_item(job.item)
     state = caller.state
     sees = frozenset(repo for repo in caller.sees if may_readers_know(state, repo, item.repo))
-    grant = Grant(caller.holder.agent, agent=True, only=item)
+    grant = ApiTokenGrant(caller.holder.agent, agent=True, only=item)
     return replace_fields(caller, grant=grant, sees=sees, works=caller.works & sees)
 
 
-def _should_log_heartbeat(old: Booking, new: Booking) -> bool:
+def _should_log_heartbeat(old: AttemptBooking, new: AttemptBooking) -> bool:
     """Return whether a heartbeat must be written to the log.
 
     It must if it is needed to renew the claim, or if a runner that is killed would otherwise be charged too
@@ -480,37 +490,39 @@ def _should_log_heartbeat(old: Booking, new: Booking) -> bool:
     )
 
 
-def _find_interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
+def _find_interruption(
+    caller: Caller, booking: AttemptBooking
+) -> tuple[AgentAttemptEnding, str] | None:
     """Return an ending and a message if the attempt cannot go on for a reason that is not its agent's failure."""
     item = booking.item
     state = caller.state
     if is_standing_back(state):
-        return AttemptEnding.STOPPED, "another installation of ecos goes on"
-    if item.repo not in caller.works or not is_workable(item, state):
-        return AttemptEnding.STOPPED, "the issue is closed or gone"
+        return AgentAttemptEnding.STOPPED, "another installation of ecos goes on"
+    if item.repo not in caller.works or not is_open_issue_in_served_repo(item, state):
+        return AgentAttemptEnding.STOPPED, "the issue is closed or gone"
     if find_intervention_reason(item, state) is InterventionReason.STOPPED:
-        return AttemptEnding.STOPPED, "a person stopped it"
+        return AgentAttemptEnding.STOPPED, "a person stopped it"
     questions = QUESTIONS.of(state).get(item)
     work = caller.build_work_model()
     if questions and not questions[-1].settled:
-        return AttemptEnding.ASKED, "it asked a person"
+        return AgentAttemptEnding.ASKED, "it asked a person"
     if work.get_status(item) is Status.ON_HOLD:
-        return AttemptEnding.STOPPED, "the issue is on hold"
+        return AgentAttemptEnding.STOPPED, "the issue is on hold"
     if work.get_status(item) is Status.BLOCKED:
-        return AttemptEnding.BLOCKED, "the issue is blocked"
+        return AgentAttemptEnding.BLOCKED, "the issue is blocked"
     member = JOINT_RUN_MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):
-        return AttemptEnding.STOPPED, "the pull request of its plan was closed"
+        return AgentAttemptEnding.STOPPED, "the pull request of its plan was closed"
     if rules.find_booking_claim(booking, state) is None:
-        return AttemptEnding.STOPPED, "its claim has ended"
+        return AgentAttemptEnding.STOPPED, "its claim has ended"
     if build_budget(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
-        return AttemptEnding.STOPPED, "the profile is paused"
+        return AgentAttemptEnding.STOPPED, "the profile is paused"
     return None
 
 
 def _find_stop_for_pending_merge(
-    caller: Caller, booking: Booking
-) -> tuple[AttemptEnding, str] | None:
+    caller: Caller, booking: AttemptBooking
+) -> tuple[AgentAttemptEnding, str] | None:
     """Return an ending and a message if the attempt would push to a pull request that waits to be merged.
 
     An attempt in a joint run is not stopped: it waits instead.
@@ -520,10 +532,12 @@ def _find_stop_for_pending_merge(
         booking.item, caller.state, caller.build_work_model()
     ):
         return None
-    return AttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
+    return AgentAttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 
 
-def _explain_publishing_delay(caller: Caller, booking: Booking, staleness: Staleness | None) -> str:
+def _explain_publishing_delay(
+    caller: Caller, booking: AttemptBooking, staleness: StalenessSummary | None
+) -> str:
     """Return why the attempt must not publish anything for now, or an empty string if it may publish."""
     if staleness and not staleness.is_lasting:
         return staleness.message

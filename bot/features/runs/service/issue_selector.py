@@ -10,7 +10,7 @@ from bot.features.claims.barriers import (
     collect_required_skills,
     collect_roster_skills,
 )
-from bot.features.claims.tools.backlog import Backlog
+from bot.features.claims.tools.backlog import RankedBacklog
 from bot.features.claims.tools.repairs import find_repairable_pull
 from bot.features.claims.tools.screening import HIDDEN_RIGHTS_TEXT
 from bot.features.runs import arguments as types
@@ -26,7 +26,7 @@ from bot.features.runs.service.merge_hold import would_push_to_held_pull
 from bot.features.runs.service.units import convert_limits_to_settings
 from bot.frozen import replace
 from bot.messaging.events.formats import format_timestamp
-from bot.record.clients import MACHINE_FAULTS, AttemptEnding
+from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -36,13 +36,13 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.joint_runs import list_run_members
-from bot.state.feature_tables.repairs import Flaw, list_flaw_names
-from bot.text.skills import hash_label
+from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.ranking import ItemFilter
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 SKIP_REASON_TEXTS = {
     "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
@@ -69,12 +69,12 @@ SKIP_REASON_TEXTS = {
 }
 """For each reason to skip an issue, the words that follow the number of such issues in a message."""
 _PAUSE_MESSAGES = {
-    AttemptEnding.AGENT_FAILED: (
+    AgentAttemptEnding.AGENT_FAILED: (
         "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
     ),
-    AttemptEnding.SIGN_IN: "{name} is not signed in. Sign it in.",
-    AttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
-    AttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
+    AgentAttemptEnding.SIGN_IN: "{name} is not signed in. Sign it in.",
+    AgentAttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
+    AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
 }
 
 
@@ -85,7 +85,12 @@ class IssueSelector:
     """
 
     def __init__(
-        self, caller: Caller, params: types.Next, backlog: Backlog, *, is_preview: bool = False
+        self,
+        caller: Caller,
+        params: types.Next,
+        backlog: RankedBacklog,
+        *,
+        is_preview: bool = False,
     ) -> None:
         self.presumed_outsiders = dict[RepoId, Actor]()
         """For each repository, an author whom :meth:`explain_no_work` assumed to have no rights."""
@@ -100,11 +105,11 @@ class IssueSelector:
         self.issue = caller.resolve_item(params.issue) if params.issue else None
         work = backlog.get_work_view(caller)
         if is_preview and params.together is not None:
-            work = Work(build_preview_state(caller, params), work.sees, caller.ports.now())
+            work = WorkModel(build_preview_state(caller, params), work.sees, caller.ports.now())
         self.joint_runs = JointRunLookup(work)
         repos = None if caller.works == caller.sees else caller.works
         self._selection = ItemFilter(repos, only=self.issue)
-        self.skills = tuple(sorted(map(hash_label, params.skills)))
+        self.skills = tuple(sorted(map(hash_label_as_skill, params.skills)))
         self._known_skills = {*collect_roster_skills(self._state), *self.skills}
         granted_skills = self.skills if caller.for_terminal else ()
         issue_to_request = self.issue if is_preview and caller.for_terminal else None
@@ -153,7 +158,7 @@ class IssueSelector:
         if (
             self.budget.account.pause
             and last_two
-            and last_two[-1].ending is AttemptEnding.AGENT_FAILED
+            and last_two[-1].ending is AgentAttemptEnding.AGENT_FAILED
         ):
             return True
         return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
@@ -179,7 +184,7 @@ class IssueSelector:
         """
         state = self._state
         pull = find_repairable_pull(self._caller, item)
-        if pull is None or list_flaw_names(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
+        if pull is None or list_flaw_names(pull, state) != [RepairReason.DEPENDENCY_CHANGED]:
             return False
         graph = map_needed_repositories(plan, state)
         repos = {item.repo, *find_reachable(item.repo, graph.__getitem__)}

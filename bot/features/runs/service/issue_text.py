@@ -8,14 +8,14 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import FetchedItem
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.approvals import EDITS
-from bot.state.feature_tables.attempts import Booking
+from bot.state.feature_tables.attempts import AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.text.hidden_text import strip_hidden_text
-from bot.text.skills import hash_label
+from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
 
 MAX_WAIT_FOR_UNREAD_CHANGE = Duration(10 * 60_000)
@@ -24,7 +24,7 @@ _EDITED_MESSAGE = "the issue was edited meanwhile"
 _LABEL_REMOVED_MESSAGE = "the issue has lost its label"
 _TICKED_BOX = re.compile(r"^([ \t>]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)\[[xX]\]")
 
-AttemptStop = tuple[AttemptEnding, str]
+AttemptStop = tuple[AgentAttemptEnding, str]
 """The ending with which an attempt is stopped, and the message that explains it."""
 
 
@@ -88,7 +88,7 @@ class IssueChangeDetector:
         return sorted(item for item in self._unread_changes if item.repo in caller.works)
 
     async def find_stop_for_change(
-        self, caller: Caller, booking: Booking, agent_text_digest: str
+        self, caller: Caller, booking: AttemptBooking, agent_text_digest: str
     ) -> AttemptStop | None:
         """Return an ending and a message if a change of the issue must stop the attempt, or None.
 
@@ -105,11 +105,11 @@ class IssueChangeDetector:
         if lacks_required_label(item, state) and not is_run_requested(
             item, caller.holder.agent, state
         ):
-            return AttemptEnding.STOPPED, _LABEL_REMOVED_MESSAGE
+            return AgentAttemptEnding.STOPPED, _LABEL_REMOVED_MESSAGE
         try:
             if item in EDITS.of(state) and not await is_text_trusted(caller, item):
                 advice = "`/ecos approve-text` vouches for the new text"
-                return AttemptEnding.STOPPED, f"{_EDITED_MESSAGE}: {advice}"
+                return AgentAttemptEnding.STOPPED, f"{_EDITED_MESSAGE}: {advice}"
             change = (
                 await self._find_change(caller, item, agent_text_digest)
                 if agent_text_digest
@@ -117,11 +117,11 @@ class IssueChangeDetector:
             )
         except Outage as outage:
             return (
-                (AttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}")
+                (AgentAttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}")
                 if agent_text_digest
                 else None
             )
-        return (AttemptEnding.STOPPED, change) if change else None
+        return (AgentAttemptEnding.STOPPED, change) if change else None
 
     async def _find_change(
         self, caller: Caller, item: IssueId, agent_text_digest: str
@@ -170,7 +170,7 @@ def _describe_change(
     """Say whether the fetched issue is closed, has lost its label or was edited. Return None if it is unchanged."""
     if issue is None or issue.state is not ItemState.OPEN:
         return "the issue is closed or gone"
-    if required_label and hash_label(required_label) not in (
+    if required_label and hash_label_as_skill(required_label) not in (
         *issue.marks.labels,
         *issue.marks.skills,
     ):

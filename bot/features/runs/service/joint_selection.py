@@ -19,13 +19,13 @@ from bot.work.joint import (
     map_issues_to_joint_plans,
 )
 from bot.work.reasons import Status
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 
 class JointRunLookup:
     """Answers, for one state, which joint run an issue belongs to and whether it can begin there."""
 
-    def __init__(self, work: Work) -> None:
+    def __init__(self, work: WorkModel) -> None:
         self._work = work
 
     @cached_property
@@ -68,7 +68,7 @@ def build_preview_state(caller: Caller, params: types.Next) -> State:
     return state
 
 
-def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint:
+def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.JointBranchTarget:
     """Describe the joint run of ``plan`` for a job, with only what the readers of ``issue`` may know."""
     pull = find_open_pull(plan, issue.repo, caller.state)
     number = pull.number if pull else None
@@ -76,7 +76,7 @@ def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.J
     plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:
-        return types.Joint(branch=branch, pull_request=number)
+        return types.JointBranchTarget(branch=branch, pull_request=number)
     title = caller.get_stored_text(plan_snapshot.title) or ""
     name = str(caller.format_item_name(plan))
-    return types.Joint(branch=branch, plan=name, title=title, pull_request=number)
+    return types.JointBranchTarget(branch=branch, plan=name, title=title, pull_request=number)

@@ -9,7 +9,7 @@ from bot.features.runs.limits import build_budget
 from bot.features.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import AttemptEnding
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
@@ -21,13 +21,13 @@ from bot.state.feature_tables.attempts import (
     get_usage_today,
 )
 from bot.vocabulary import IssueId
-from bot.work.status import is_workable
+from bot.work.status import is_open_issue_in_served_repo
 
 _ENDINGS_FOR_OLDER_RUNNERS = {
-    AttemptEnding.REFUSED: AttemptEnding.TESTS_FAILED,
-    AttemptEnding.SIGNING: AttemptEnding.PUSH_FAILED,
-    AttemptEnding.AGENT_FAILED: AttemptEnding.CRASHED,
-    AttemptEnding.BASE_FAILED: AttemptEnding.TESTS_FAILED,
+    AgentAttemptEnding.REFUSED: AgentAttemptEnding.TESTS_FAILED,
+    AgentAttemptEnding.SIGNING: AgentAttemptEnding.PUSH_FAILED,
+    AgentAttemptEnding.AGENT_FAILED: AgentAttemptEnding.CRASHED,
+    AgentAttemptEnding.BASE_FAILED: AgentAttemptEnding.TESTS_FAILED,
 }
 """For each newer ending, the most similar ending that older runners know.
 
@@ -37,7 +37,7 @@ Older runners cannot read a listing that has an ending that they do not know.
 
 def build_listing(
     caller: Caller, params: types.List, declared: Mapping[str, LimitSettings]
-) -> types.Listing:
+) -> types.RunListing:
     """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
 
     An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
@@ -52,7 +52,7 @@ def build_listing(
     )
     run_rows = (
         _build_run_row(caller, item, run)
-        for item in sorted(item for item in agent_runs if is_workable(item, state))
+        for item in sorted(item for item in agent_runs if is_open_issue_in_served_repo(item, state))
         if item.repo in caller.sees and (run := agent_runs[item])
         if (
             run.attempts[-1].profile in profile_names
@@ -64,12 +64,12 @@ def build_listing(
     profile_rows = tuple(
         build_profile_row(caller, name, declared.get(name)) for name in profile_names
     )
-    return types.Listing(profile_rows, (*run_rows,), (*ended_workspaces,))
+    return types.RunListing(profile_rows, (*run_rows,), (*ended_workspaces,))
 
 
 def _has_issue_ended(caller: Caller, name: str) -> bool:
     try:
-        return not is_workable(caller.resolve_item(name), caller.state)
+        return not is_open_issue_in_served_repo(caller.resolve_item(name), caller.state)
     except UserMistake:  # deleted or hidden
         return True
 

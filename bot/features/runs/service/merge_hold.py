@@ -6,12 +6,12 @@ from bot.state.feature_tables.merges import is_awaiting_merge, list_pulls_awaiti
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.plan import find_contained_work
-from bot.work.status import Work
+from bot.work.status import WorkModel
 
 WAITS_TO_MERGE_MESSAGE = "its pull request waits to be merged as it is"
 
 
-def would_push_to_held_pull(item: IssueId, state: State, work: Work) -> bool:
+def would_push_to_held_pull(item: IssueId, state: State, work: WorkModel) -> bool:
     """Return whether work on ``item`` would be pushed to a pull request that a person has asked to merge.
 
     That is the issue's own pull request, or that of its joint run. ``state`` is passed separately because

@@ -16,7 +16,7 @@ MAX_STORED_REPORTS = 1_000
 class Report:
     """A runner's latest progress report on the attempt with ``token``, including its agent's output.
 
-    ``time`` and ``cost`` mean the same as in the attempt's ``Booking``, but are more recent.
+    ``time`` and ``cost`` mean the same as in the attempt's ``AttemptBooking``, but are more recent.
     """
 
     item: IssueId

@@ -15,7 +15,7 @@ from bot.state.feature_tables.run_requests import RunRequest, lacks_required_lab
 from bot.vocabulary import IssueId
 from bot.work.joint import map_issues_to_joint_plans
 from bot.work.plan import find_contained_work
-from bot.work.status import Work, is_workable
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
 class TextNotApproved(UserMistake):
@@ -26,23 +26,23 @@ class RunsWithOtherPlan(UserMistake):
     """An issue already belongs to the joint run of another plan. An issue can be in only one joint run."""
 
 
-def is_plan(item: IssueId, work: Work) -> bool:
+def is_plan(item: IssueId, work: WorkModel) -> bool:
     return item in work.masters or bool(work.find_parts(item))
 
 
-def list_issues_to_run(item: IssueId, work: Work) -> list[IssueId]:
+def list_issues_to_run(item: IssueId, work: WorkModel) -> list[IssueId]:
     """Return the open issues of the plan ``item`` that have no open parts, or just ``item`` if it is not a plan."""
     items = find_contained_work(item, work) if is_plan(item, work) else (item,)
     return [
         issue
         for issue in items
-        if is_workable(issue, work.state)
+        if is_open_issue_in_served_repo(issue, work.state)
         and issue not in work.masters
-        and not (issue != item and work.find_open_work(issue))
+        and not (issue != item and work.find_open_child_work_items(issue))
     ]
 
 
-async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
+async def describe_candidate(caller: Caller, item: IssueId) -> types.InspectedIssue:
     """Describe ``item`` with the label or approval that it lacks before an agent may take it. Raises Outage."""
     is_trusted = await is_text_trusted(caller, item)
     # No await follows, so the text and its digest belong to the same version of the issue.
@@ -54,7 +54,7 @@ async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
     if not is_trusted:
         body = caller.get_stored_text(issue.body) or ""
         unapproved = types.UnapprovedText(issue.author.login, body, text_digest)
-    return types.Candidate(
+    return types.InspectedIssue(
         item=str(caller.format_item_name(item)),
         title=caller.get_stored_text(issue.title) or "",
         text_digest=text_digest,
@@ -76,7 +76,7 @@ async def request_run(
     not_approved_error = TextNotApproved(
         f"the text of {caller.format_item_name(item)} is not approved as it is now: read it again"
     )
-    if not is_workable(item, caller.state):
+    if not is_open_issue_in_served_repo(item, caller.state):
         raise no_work_error
     shown_text = None
     if unapproved := (await describe_candidate(caller, item)).unapproved:
@@ -86,14 +86,18 @@ async def request_run(
         shown_text = ShownText(issue.title, issue.body)
     _, refusals = await calls.submit_and_await_decision(RunCalled(item, request, shown_text))
     if refusals:
-        raise not_approved_error if is_workable(item, caller.state) else no_work_error
+        raise (
+            not_approved_error
+            if is_open_issue_in_served_repo(item, caller.state)
+            else no_work_error
+        )
 
 
 def validate_joint_run(caller: Caller, plan: IssueId) -> None:
     """Raise UserMistake unless the issues of ``plan`` can run together."""
     work = caller.build_work_model()
     name = caller.format_item_name(plan)
-    if not is_workable(plan, caller.state) or not is_plan(plan, work):
+    if not is_open_issue_in_served_repo(plan, caller.state) or not is_plan(plan, work):
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
     plans = map_issues_to_joint_plans(work)
     for issue in list_issues_to_run(plan, work):

@@ -17,7 +17,7 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
 
 
-async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Siblings:
+async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.SiblingRepositories:
     """Return the repositories to put beside a workspace, and the names of those whose code must be withheld.
 
     The repositories that the profile names come first, then those that the issues depend on. Raises
@@ -44,17 +44,17 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
     for repo in sorted({issue.repo for issue in needed_issues} & caller.sees):
         if repo in state.repositories and repo not in repos_by_name.values():
             repos_by_name[str(state.repositories[repo].snapshot.name)] = repo
-    allowed: dict[RepoId, types.Sibling] = {}
+    allowed: dict[RepoId, types.SiblingRepository] = {}
     withheld = []
     for name, sibling_repo in repos_by_name.items():
         if sibling_repo is None or not may_show_code(state, sibling_repo, own_repo):
             withheld.append(name)
         elif sibling_repo != own_repo:
             full_name = str(state.repositories[sibling_repo].snapshot.name)
-            allowed[sibling_repo] = types.Sibling(
+            allowed[sibling_repo] = types.SiblingRepository(
                 full_name, sibling_repo, branches.get(sibling_repo, "")
             )
-    return types.Siblings(tuple(allowed.values()), tuple(withheld))
+    return types.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
 
 
 def _list_workspace_issues(

@@ -10,9 +10,9 @@ from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
 from bot.errors import Outage, UserMistake
-from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.rules import find_status_refusal
-from bot.features.claims.tools.backlog import Backlog
+from bot.features.claims.tools.backlog import RankedBacklog
 from bot.features.claims.tools.next_issue import RECHECK_INTERVAL_SECONDS
 from bot.features.claims.tools.repairs import find_repairable_pull
 from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
@@ -49,14 +49,14 @@ from bot.features.runs.texts import render_question
 from bot.features.runs.watcher import build_vanished_end_call
 from bot.frozen import replace
 from bot.messaging.tokens import GrantIndex, generate_token, hash_token
-from bot.orchestrator.runtime.freshness import Staleness
+from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import BASE_FAULTS
 from bot.record.kind import Fact
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
-    Booking,
+    AttemptBooking,
     InterventionReason,
     LimitSettings,
     get_profile_account,
@@ -98,7 +98,7 @@ class AttemptStarter:
     Each caller is a slot, which is an instance of the profile's agent.
     """
 
-    def __init__(self, calls: Calls, backlog: Backlog, tokens: GrantIndex) -> None:
+    def __init__(self, calls: Calls, backlog: RankedBacklog, tokens: GrantIndex) -> None:
         self._calls = calls
         self._backlog = backlog
         self._tokens = tokens
@@ -135,7 +135,7 @@ class AttemptStarter:
             return STALE_REASON, f"Work waits, since {staleness.message}"
         return explanation
 
-    def find_staleness(self, caller: Caller, params: types.Next) -> Staleness | None:
+    def find_staleness(self, caller: Caller, params: types.Next) -> StalenessSummary | None:
         """Return what ecos must still read from GitHub before it knows whether there is work for this
         request, or None.
         """
@@ -212,7 +212,11 @@ class AttemptStarter:
         return params.slot <= self._count_allowed_slots(caller, params)
 
     async def _build_next_result(
-        self, caller: Caller, params: types.Next, job: types.Job | None, staleness: Staleness | None
+        self,
+        caller: Caller,
+        params: types.Next,
+        job: types.RunnerJob | None,
+        staleness: StalenessSummary | None,
     ) -> types.NextResult:
         """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
         slots = self._count_allowed_slots(caller, params)
@@ -279,7 +283,7 @@ class AttemptStarter:
 
     async def _prepare_job(
         self, caller: Caller, item: IssueId, pull: IssueId | None
-    ) -> types.Job | None:
+    ) -> types.RunnerJob | None:
         """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
 
         If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
@@ -302,14 +306,14 @@ class AttemptStarter:
         until = Instant(caller.ports.now() + START_RETRY_DELAY)
         self._postponed_starts[caller.holder.agent, item] = until, reason
 
-    def _find_slot_booking(self, caller: Caller) -> Booking | None:
+    def _find_slot_booking(self, caller: Caller) -> AttemptBooking | None:
         """Return the attempt that is running in the caller's slot, or None."""
         running = get_profile_account(caller.holder.agent, caller.state).running
         return next(
             (booking for booking in running if booking.slot == caller.holder.instance), None
         )
 
-    async def _resume_attempt(self, caller: Caller) -> types.Job | None:
+    async def _resume_attempt(self, caller: Caller) -> types.RunnerJob | None:
         """Return the job of the slot's running attempt with a new access token, or None if there is none to resume.
 
         The attempt is handed back because its runner may know more than the log: the work may be finished.
@@ -350,7 +354,7 @@ class AttemptStarter:
         await self._calls.submit_and_await_decision(build_vanished_end_call(profile, booking, now))
         return None
 
-    async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.Job | None:
+    async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.RunnerJob | None:
         """Try the available issues, the best first, and return the job of the first attempt that starts, or None."""
         if is_standing_back(caller.state):
             return None
@@ -384,7 +388,7 @@ class AttemptStarter:
 
     async def _try_start_attempt(
         self, caller: Caller, params: types.Next, item: IssueId
-    ) -> types.Job | None:
+    ) -> types.RunnerJob | None:
         """Try to start an attempt at ``item``, and return its job or None.
 
         A start that the current state already refuses is not written to the log.
@@ -449,7 +453,7 @@ class AttemptStarter:
 
     async def _describe_job(
         self, caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
-    ) -> types.Job:
+    ) -> types.RunnerJob:
         """Describe the job for ``item``, without the fields that the log decides.
 
         A waived dependency is left out, because it would hold back the pull request.
@@ -473,7 +477,7 @@ class AttemptStarter:
             for blocker in (*unmerged_basis, *met_dependencies)
             if may_readers_know(state, blocker.repo, item.repo)
         )
-        return types.Job(
+        return types.RunnerJob(
             item=name,
             repository=name.partition("#")[0],
             number=item.number,
@@ -486,7 +490,9 @@ class AttemptStarter:
             depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
         )
 
-    def _complete_job(self, caller: Caller, job: types.Job, secret: str) -> types.Job | None:
+    def _complete_job(
+        self, caller: Caller, job: types.RunnerJob, secret: str
+    ) -> types.RunnerJob | None:
         """Return ``job`` completed with its access token and its attempt.
 
         The result is None if the log refused the call that had this ``secret``.
@@ -498,7 +504,7 @@ class AttemptStarter:
         job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
         return _add_attempt_to_job(caller, caller.state, job, booking)
 
-    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.Preview:
+    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
         """Return the jobs that the runner would start now, without starting any.
 
         Each start is decided on a copy of the state, so that the next one sees how much of the limits it
@@ -508,7 +514,7 @@ class AttemptStarter:
             validate_joint_run(caller, caller.resolve_item(params.plan))
         state = build_preview_state(caller, params)
         now = caller.ports.now()
-        jobs = list[types.Job]()
+        jobs = list[types.RunnerJob]()
         tried = self._list_postponed_issues(caller)
         while len(jobs) < self._count_allowed_slots(caller, params):
             item = self._build_selector(caller, params, is_preview=True).find_best_issue(tried)
@@ -516,7 +522,7 @@ class AttemptStarter:
                 if jobs:
                     break
                 _, message = await self._explain_no_work(caller, params, is_preview=True)
-                return types.Preview((), message)
+                return types.DryRunResult((), message)
             tried.add(item)
             if not await self._is_text_trusted(caller, item):
                 continue
@@ -532,7 +538,7 @@ class AttemptStarter:
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
                 job = _add_attempt_to_job(caller, state, prepared_job, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
-        return types.Preview(tuple(jobs))
+        return types.DryRunResult(tuple(jobs))
 
 
 async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId | None:
@@ -544,7 +550,7 @@ async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId
 
 def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts that the log would add for ``call``, or no facts if it would refuse the call."""
-    claim_call = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
+    claim_call = WorkCalled(call.item, WorkCallVerb.CLAIM, call.by, pull=call.pull)
     is_unblocked = call.joint and can_begin_in_joint_run(
         call.item, call.joint, caller.build_work_model()
     )
@@ -572,8 +578,8 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
 
 
 def _add_attempt_to_job(
-    caller: Caller, state: State, job: types.Job, booking: Booking
-) -> types.Job | None:
+    caller: Caller, state: State, job: types.RunnerJob, booking: AttemptBooking
+) -> types.RunnerJob | None:
     """Return ``job`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None

@@ -2,13 +2,13 @@
 
 from typing import Any
 
-from bot.features.runs.arguments import Limits
+from bot.features.runs.arguments import ProfileLimits
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, LimitSettings
 
 _LOG_UNITS_PER_USER_UNIT = {"minutes": 60_000, "dollars": MICROS_PER_DOLLAR}
 
 
-def convert_limits_to_settings(limits: Limits) -> LimitSettings:
+def convert_limits_to_settings(limits: ProfileLimits) -> LimitSettings:
     """Convert the limits that a caller gave in minutes and dollars to the whole numbers that the log stores."""
     values = ((name, getattr(limits, name)) for name in sorted(limits.__struct_fields__))
     return tuple(
@@ -18,7 +18,7 @@ def convert_limits_to_settings(limits: Limits) -> LimitSettings:
     )
 
 
-def convert_settings_to_limits(settings: dict[str, int]) -> Limits:
+def convert_settings_to_limits(settings: dict[str, int]) -> ProfileLimits:
     """Convert the whole numbers that the log stores to limits in minutes and dollars."""
     values: dict[str, Any] = {
         name: value / scale
@@ -26,7 +26,7 @@ def convert_settings_to_limits(settings: dict[str, int]) -> Limits:
         else value
         for name, value in settings.items()
     }
-    return Limits(**values)
+    return ProfileLimits(**values)
 
 
 def convert_dollars_to_cost(dollars: float | None) -> int | None:

@@ -28,15 +28,15 @@ from bot.messaging.events.formats import format_timestamp
 from bot.messaging.group import ReplicaGroup, append_with_retry
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record import codec
-from bot.record.payload import Erased
-from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
+from bot.record.payload import TextsErased
+from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId
 from bot.record.text import Span, Text
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.feature_tables.sessions import (
     SESSIONS,
     LoggedNote,
     RestoreSource,
-    Session,
+    SessionRecord,
     find_last_opened_session,
     list_item_sessions,
     normalize_task_name,
@@ -71,7 +71,9 @@ class SessionTools:
             raise UserMistake(
                 f"{too_few}: leave the number out, or start a group with `ecos orchestrate`"
             )
-        strategy = Strategy(request.sync_strategy or Strategy.EVENTUAL)
+        strategy = NoteConsistencyStrategy(
+            request.sync_strategy or NoteConsistencyStrategy.EVENTUAL
+        )
         await commit_session_call(
             self._calls,
             SessionCalled(
@@ -118,7 +120,7 @@ class SessionTools:
             if kind in TASK_KINDS
             else ""
         )
-        if session.strategy is Strategy.STRONG:
+        if session.strategy is NoteConsistencyStrategy.STRONG:
             text = self._calls.build_text(words, session.item)
             span = Span(text.id, 0, len(words))
             await commit_session_call(self._calls, replace(call, note_kind=kind, words=span), text)
@@ -239,14 +241,16 @@ class SessionTools:
 
     async def _resolve_with_catch_up(
         self, caller: Caller, reference: str
-    ) -> tuple[SessionId, Session]:
+    ) -> tuple[SessionId, SessionRecord]:
         """Resolve a reference to a session, first catching up with the group unless it is a known eventual session.
 
         This is for the tools that a replica also answers while it is cut off. All but eventual sessions need
         the group.
         """
         try:
-            if (resolved := _resolve_session(caller, reference))[1].strategy is Strategy.EVENTUAL:
+            if (resolved := _resolve_session(caller, reference))[
+                1
+            ].strategy is NoteConsistencyStrategy.EVENTUAL:
                 return resolved
         except UserMistake:
             pass  # it may be new
@@ -265,7 +269,7 @@ class SessionTools:
         session = _resolve_session(caller, session_id)[1]
         result = {**self._build_outcome(caller, session_id, ""), **extra_fields}
         result["sync"] = view.describe_sync_status(session_id, session, self._sessions)
-        if session.strategy is Strategy.EVENTUAL:
+        if session.strategy is NoteConsistencyStrategy.EVENTUAL:
             result["path"] = f"/sessions/{session_id}"
         participant_names = [participant.name for participant in session.participants]
         result |= view.format_session_contents(
@@ -319,7 +323,9 @@ async def commit_session_call(calls: Calls, call: SessionCalled, *texts: Text) -
             raise UserMistake(str(render_refusal(message)))
 
 
-def _find_referenced_sessions(caller: Caller, reference: str) -> list[tuple[SessionId, Session]]:
+def _find_referenced_sessions(
+    caller: Caller, reference: str
+) -> list[tuple[SessionId, SessionRecord]]:
     """Return the session with the id ``reference``, or all sessions of the issue that it names. There is at least one.
 
     Raises UserMistake, which is the same for a hidden session as for one that does not exist.
@@ -338,14 +344,14 @@ def _find_referenced_sessions(caller: Caller, reference: str) -> list[tuple[Sess
     return [(session_id, session)]
 
 
-def _resolve_session(caller: Caller, reference: str) -> tuple[SessionId, Session]:
+def _resolve_session(caller: Caller, reference: str) -> tuple[SessionId, SessionRecord]:
     """Return the session with the id ``reference``, or the current session of the issue that it names."""
     return _find_referenced_sessions(caller, reference)[0]
 
 
 def _resolve_session_at_time(
     caller: Caller, reference: str, time: str
-) -> tuple[SessionId, Session, Instant]:
+) -> tuple[SessionId, SessionRecord, Instant]:
     """Return the session that ``reference`` meant at ``time``, with its id and the parsed time.
 
     Of the sessions of an issue, that is the last one that had been opened by then. A time in the future means
@@ -440,7 +446,9 @@ async def _erase_from_sessions(
 
 async def _erase_texts(calls: Calls, texts: list[TextId], reason: str) -> None:
     """Log the erasure of ``texts``, and return when this replica has erased them."""
-    entry = codec.encode(Erased(tuple(texts), reason), f"call:{calls.salt().hex()}")
+    entry = codec.encode_as_proposal(
+        TextsErased(tuple(texts), reason), f"call:{calls.salt().hex()}"
+    )
     index = await append_with_retry(calls.ports.log, entry)
     await calls.replica.wait_until(lambda: calls.replica.state.applied >= index)
 
@@ -450,7 +458,7 @@ async def _validate_erasure(
     call: SessionCalled,
     target: str,
     notes: set[Note],
-    item_sessions: dict[SessionId, Session],
+    item_sessions: dict[SessionId, SessionRecord],
 ) -> None:
     """Raise UserMistake if ``target`` does not exist, was written in a comment, or is not the caller's to erase.
 
@@ -484,7 +492,7 @@ async def _validate_erasure(
 
 
 def _collect_session_and_copies(
-    session_id: SessionId, item_sessions: dict[SessionId, Session]
+    session_id: SessionId, item_sessions: dict[SessionId, SessionRecord]
 ) -> set[SessionId]:
     """Return the id of a session together with the ids of all its copies, including the copies of copies."""
     copies = (

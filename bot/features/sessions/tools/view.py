@@ -10,11 +10,11 @@ from bot.errors import Outage
 from bot.features.sessions.tools.arguments import SessionHead
 from bot.features.sessions.yjs.service import SessionService, is_recently_heard
 from bot.messaging.events.formats import format_timestamp
-from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
+from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId
 from bot.state.feature_tables.sessions import (
     SESSIONS,
-    Session,
     SessionContents,
+    SessionRecord,
     build_task_board,
     list_item_sessions,
     normalize_task_name,
@@ -26,7 +26,9 @@ MAX_CONTEXT_SESSIONS = 3
 """The most sessions that are shown in the context of an issue."""
 
 
-def format_session_head(caller: Caller, session_id: SessionId, session: Session) -> SessionHead:
+def format_session_head(
+    caller: Caller, session_id: SessionId, session: SessionRecord
+) -> SessionHead:
     """Return the fields that identify a session and give its status and lifetime."""
     return {
         "session": session_id,
@@ -141,10 +143,10 @@ def describe_previous_task_status(text: str, notes: Iterable[Note]) -> str:
 
 
 def describe_sync_status(
-    session_id: SessionId, session: Session, sessions: SessionService
+    session_id: SessionId, session: SessionRecord, sessions: SessionService
 ) -> JsonObject:
     """Describe how far this replica's copy of a session agrees with those of the other replicas."""
-    if session.strategy is Strategy.STRONG:
+    if session.strategy is NoteConsistencyStrategy.STRONG:
         meaning = "Notes go through the log, so this has every note that was confirmed anywhere."
         return {"meaning": meaning, "replicas": []}
     other_replicas = sessions.list_replica_standings(session_id)
@@ -176,7 +178,7 @@ def describe_sync_status(
 
 
 def describe_changes_since(
-    session: Session,
+    session: SessionRecord,
     as_of: Instant,
     past_contents: SessionContents,
     current_contents: SessionContents,

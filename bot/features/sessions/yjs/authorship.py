@@ -10,9 +10,9 @@ from collections import defaultdict, deque
 from collections.abc import Collection, Iterator, Sequence
 
 from bot.errors import UserMistake
-from bot.features.sessions.yjs.document import Document
+from bot.features.sessions.yjs.document import SessionDocument
 from bot.features.sessions.yjs.ranges import IdRangeSet
-from bot.features.sessions.yjs.update import IMMUTABLE_NOTE_MESSAGE, Insertion, Update
+from bot.features.sessions.yjs.update import IMMUTABLE_NOTE_MESSAGE, YjsInsertion, YjsUpdate
 from bot.frozen import dataclass
 from bot.record.session import Note
 from bot.state.feature_tables.sessions import MAX_NOTE_CHARACTERS
@@ -27,7 +27,7 @@ _NOTE_KEY_PATTERN = re.compile(r"[\w.:-]{1,64}", re.ASCII)
 class CheckedUpdate:
     """The accepted part of a client's update, and what was left out of it."""
 
-    accepted: Update
+    accepted: YjsUpdate
     early: bool
     """Whether a part depends on edits that this replica lacks, so that the client has to send it again."""
     foreign: frozenset[int]
@@ -37,7 +37,11 @@ class CheckedUpdate:
 
 
 def check_update(
-    update: Update, document: Document, agent_name: str, own_clients: Collection[int], now: Instant
+    update: YjsUpdate,
+    document: SessionDocument,
+    agent_name: str,
+    own_clients: Collection[int],
+    now: Instant,
 ) -> CheckedUpdate:
     """Validate a client's update against ``document``, and return the part that is accepted. Raises UserMistake.
 
@@ -73,7 +77,7 @@ def check_update(
     )
     new_note_ranges = IdRangeSet((client, clock, clock + 1) for client, clock in note_ids)
     pad_deletions = new_note_ranges.subtract_from(document.note_ids.subtract_from(known_deletions))
-    accepted = Update(insertions, tuple(pad_deletions))
+    accepted = YjsUpdate(insertions, tuple(pad_deletions))
     _reject_split_surrogates(accepted, document)
     has_early_insertions = any(
         insertion.end > clocks[insertion.client] for insertion in own_insertions
@@ -86,7 +90,7 @@ def check_update(
     )
 
 
-def _validate_note(insertion: Insertion, agent_name: str, now: Instant) -> None:
+def _validate_note(insertion: YjsInsertion, agent_name: str, now: Instant) -> None:
     """Raise UserMistake if ``insertion`` is a note with a wrong author, key, length or time."""
     if insertion.key is None:
         return
@@ -106,7 +110,7 @@ def _validate_note(insertion: Insertion, agent_name: str, now: Instant) -> None:
         raise UserMistake("`at` is in the future: use Date.now(), and check your clock")
 
 
-def _reject_split_surrogates(update: Update, document: Document) -> None:
+def _reject_split_surrogates(update: YjsUpdate, document: SessionDocument) -> None:
     """Raise UserMistake if an edit splits a surrogate pair, since Yjs and pycrdt would then get different texts."""
     cuts = {(client, edge) for client, *edges in update.deletions for edge in edges}
     cuts.update(insertion.right for insertion in update.insertions if insertion.right)
@@ -121,13 +125,13 @@ def _reject_split_surrogates(update: Update, document: Document) -> None:
 
 
 def _order_by_dependencies(
-    insertions: Sequence[Insertion], clocks: defaultdict[int, int]
-) -> Iterator[Insertion]:
+    insertions: Sequence[YjsInsertion], clocks: defaultdict[int, int]
+) -> Iterator[YjsInsertion]:
     """Yield the insertions in dependency order, leaving out those whose predecessors are missing.
 
     ``clocks`` is advanced past each insertion that is yielded.
     """
-    queues: defaultdict[int, deque[Insertion]] = defaultdict(deque)
+    queues: defaultdict[int, deque[YjsInsertion]] = defaultdict(deque)
     for insertion in insertions:
         queues[insertion.client].append(insertion)
     ready_clients = [*queues]

@@ -12,13 +12,13 @@ from bot.features.sessions.yjs.ranges import IdRangeSet
 from bot.features.sessions.yjs.update import (
     NOTES_MAP_NAME,
     PAD_TEXT_NAME,
-    Insertion,
-    Update,
     YjsId,
+    YjsInsertion,
+    YjsUpdate,
     decode_update,
     encode_update,
 )
-from bot.record.session import Erasure, Note
+from bot.record.session import Note, YjsRangeErasure
 from bot.state.feature_tables.sessions import LoggedNote
 from bot.vocabulary import TextId
 
@@ -30,7 +30,7 @@ LOG_CLIENT_ID = RESERVED_CLIENT_IDS[0]
 """The Yjs client id of the notes that come from the log. Each replica adds them by itself, with the same clocks."""
 
 
-class Document:
+class SessionDocument:
     """The Yjs document of one session, with indexes of its notes and of the ids that it contains."""
 
     def __init__(self, on_merged: Callable[[bytes], None] = lambda _: None) -> None:
@@ -58,7 +58,7 @@ class Document:
     def pad(self) -> str:
         return str(self._pad)
 
-    def copy_for_validation(self) -> "Document":
+    def copy_for_validation(self) -> "SessionDocument":
         """Return a copy against which another thread can check an update while this document changes."""
         other = copy(self)
         other.clocks = {**self.clocks}
@@ -117,9 +117,11 @@ class Document:
         for clock in range(self.clocks.get(LOG_CLIENT_ID, 0), len(logged)):
             note = logged[clock].load_note(words)
             key = note.key if note else f"/{clock}"
-            self.add_update(encode_update(Update((Insertion(LOG_CLIENT_ID, clock, 1, note, key),))))
+            self.add_update(
+                encode_update(YjsUpdate((YjsInsertion(LOG_CLIENT_ID, clock, 1, note, key),)))
+            )
 
-    def build_erasures(self, notes: Collection[Note], *, pad: bool) -> tuple[Erasure, ...]:
+    def build_erasures(self, notes: Collection[Note], *, pad: bool) -> tuple[YjsRangeErasure, ...]:
         """Return the erasures that remove ``notes``, except logged ones, and with ``pad`` all that was ever
         in the pad.
         """
@@ -136,11 +138,11 @@ class Document:
             if pad and self.note_ids.subtract_from([id_range])
         )
         return (
-            *(Erasure(*id_range) for id_range in note_ranges),
-            *(Erasure(*id_range, pad=True) for id_range in pad_ranges),
+            *(YjsRangeErasure(*id_range) for id_range in note_ranges),
+            *(YjsRangeErasure(*id_range, pad=True) for id_range in pad_ranges),
         )
 
-    def _find_missing_dependency(self, update: Update) -> YjsId | None:
+    def _find_missing_dependency(self, update: YjsUpdate) -> YjsId | None:
         """Return an id that ``update`` depends on and that neither it nor the document contains, or ``None``."""
         own_ids = IdRangeSet(
             (insertion.client, insertion.clock, insertion.end) for insertion in update.insertions
@@ -152,7 +154,7 @@ class Document:
         )
         return next((needed_id for needed_id in unknown if needed_id not in own_ids), None)
 
-    def _merge_update(self, update: Update, data: bytes) -> None:
+    def _merge_update(self, update: YjsUpdate, data: bytes) -> None:
         """Apply the new part of an update whose dependencies are all here, and bring the indexes up to date.
 
         If an insertion arrives without its content, the copy that has the content is deleted.
@@ -172,7 +174,7 @@ class Document:
             if insertion.end > merged_clock
         )
         if contentless_ranges or new_insertions != update.insertions:
-            data = encode_update(Update(new_insertions, tuple(deletions)))
+            data = encode_update(YjsUpdate(new_insertions, tuple(deletions)))
         self._doc.apply_update(data)
         for insertion in new_insertions:
             self.clocks[insertion.client] = insertion.end

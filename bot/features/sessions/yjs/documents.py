@@ -7,12 +7,12 @@ from time import monotonic
 import structlog
 
 from bot.errors import UserMistake
-from bot.features.sessions.yjs.edit import Eraser, unpack_edit
-from bot.features.sessions.yjs.room import Room
+from bot.features.sessions.yjs.edit import EditContentEraser, unpack_edit
+from bot.features.sessions.yjs.room import SessionRoom
 from bot.features.sessions.yjs.store import EditStore
 from bot.features.sessions.yjs.warnings import DOCUMENT_MISSING_MESSAGE
-from bot.record.session import SessionId, Strategy
-from bot.state.feature_tables.sessions import SESSIONS, Session
+from bot.record.session import NoteConsistencyStrategy, SessionId
+from bot.state.feature_tables.sessions import SESSIONS, SessionRecord
 from bot.state.model import State
 from bot.vocabulary import TextId
 
@@ -30,13 +30,13 @@ class SessionDocuments:
         self, store: EditStore, state: Callable[[], State], words: Callable[[TextId], str | None]
     ) -> None:
         self.store = store
-        self.rooms: dict[str, Room] = {}
+        self.rooms: dict[str, SessionRoom] = {}
         self.missing_at_start: set[str] = set()
         """The sessions that the log had and the store lacked at the start."""
         self.read = store.read_edits
         self._state = state
         self._words = words
-        self._eventual_sessions: dict[str, Session] = {}
+        self._eventual_sessions: dict[str, SessionRecord] = {}
         self._lengths: dict[str, dict[str, int]] = {}
         self._synced_table: object = None
         self._lock = asyncio.Lock()
@@ -53,7 +53,7 @@ class SessionDocuments:
         Edits that arrive after their erasure are stored without their content. With ``own``, the edits are
         merged at once, and otherwise in the background.
         """
-        edits = [*map(Eraser(self._eventual_sessions[topic].erasures), updates)]
+        edits = [*map(EditContentEraser(self._eventual_sessions[topic].erasures), updates)]
         self.store.append_edits(topic, origin, edits)
         if (room := self.rooms.get(topic)) and not own:
             room.merge_in_background(unpack_edit(edit).update for edit in edits)
@@ -61,7 +61,7 @@ class SessionDocuments:
             for edit in edits:
                 room.document.add_update(unpack_edit(edit).update)
 
-    async def get_or_load_room(self, session_id: SessionId) -> Room:
+    async def get_or_load_room(self, session_id: SessionId) -> SessionRoom:
         """Return the session's room, loaded and up to date with the log. Raises UserMistake if the session is gone."""
         while True:
             await self.sync_with_log()
@@ -104,10 +104,10 @@ class SessionDocuments:
         store = self.store
         table = SESSIONS.of(state)
         store.open()
-        eventual_sessions: dict[str, Session] = {
+        eventual_sessions: dict[str, SessionRecord] = {
             session_id: session
             for session_id, session in table.items()
-            if session.strategy is Strategy.EVENTUAL
+            if session.strategy is NoteConsistencyStrategy.EVENTUAL
         }
         if self._synced_table is None and (missing := eventual_sessions.keys() - store.sessions):
             self.missing_at_start |= missing
@@ -125,7 +125,7 @@ class SessionDocuments:
         for session_id, session in eventual_sessions.items():
             if store.sessions[session_id][1] != len(session.erasures):
                 self._unload_room(session_id)
-                await store.rewrite_edits(session_id, Eraser(session.erasures))
+                await store.rewrite_edits(session_id, EditContentEraser(session.erasures))
                 store.register_session(session_id, session.index, len(session.erasures))
             if room := self.rooms.get(session_id):
                 room.document.add_logged_notes(session.logged, self._words)
@@ -133,7 +133,7 @@ class SessionDocuments:
         self._synced_table = table
 
     async def _load_room(self, session_id: SessionId) -> None:
-        room = self.rooms[session_id] = Room()
+        room = self.rooms[session_id] = SessionRoom()
         try:
             room.document.add_logged_notes(self._eventual_sessions[session_id].logged, self._words)
             async for _, _, edits in self.store.read_pages(session_id):

@@ -5,14 +5,14 @@ from collections.abc import Iterator, Sequence
 from bot.features.sessions.yjs.binary import BinaryReader, pack_values
 from bot.features.sessions.yjs.ranges import IdRangeSet
 from bot.features.sessions.yjs.update import (
-    Insertion,
-    Update,
+    YjsInsertion,
+    YjsUpdate,
     count_utf16_units,
     decode_update,
     encode_update,
 )
 from bot.frozen import dataclass, replace
-from bot.record.session import Erasure
+from bot.record.session import YjsRangeErasure
 from bot.vocabulary import Instant
 
 SPLIT_AFTER_CHARACTERS = 12_000
@@ -23,7 +23,7 @@ Twice as many, at 4 bytes each, are within ``MAX_GOSSIP_ITEM_BYTES``.
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Edit:
+class AcceptedEdit:
     """An accepted Yjs update, with the time and the writer that the accepting replica saw."""
 
     at: Instant
@@ -34,14 +34,14 @@ class Edit:
         return pack_values(self.at, self.by, self.update)
 
 
-def unpack_edit(data: bytes) -> Edit:
+def unpack_edit(data: bytes) -> AcceptedEdit:
     reader = BinaryReader(data)
-    return Edit(Instant(reader.read_varint()), reader.read_string(), reader.read_block())
+    return AcceptedEdit(Instant(reader.read_varint()), reader.read_string(), reader.read_block())
 
 
-def split_update(update: Update) -> Iterator[Update]:
+def split_update(update: YjsUpdate) -> Iterator[YjsUpdate]:
     """Split ``update`` into parts that are small enough for gossip to carry, in the same order."""
-    piece = list[Insertion]()
+    piece = list[YjsInsertion]()
     size = 0
     for insertion in (part for whole in update.insertions for part in _split_insertion(whole)):
         piece.append(insertion)
@@ -52,18 +52,18 @@ def split_update(update: Update) -> Iterator[Update]:
         )
         size += len(text or "") + len(insertion.key or "") + 40
         if size >= SPLIT_AFTER_CHARACTERS:
-            yield Update(tuple(piece))
+            yield YjsUpdate(tuple(piece))
             piece = []
             size = 0
     deletions = update.deletions
     max_deletions = SPLIT_AFTER_CHARACTERS // 8
     if piece or deletions:
-        yield Update(tuple(piece), deletions[:max_deletions])
+        yield YjsUpdate(tuple(piece), deletions[:max_deletions])
     for start in range(max_deletions, len(deletions), max_deletions):
-        yield Update((), deletions[start : start + max_deletions])
+        yield YjsUpdate((), deletions[start : start + max_deletions])
 
 
-def _split_insertion(insertion: Insertion) -> Iterator[Insertion]:
+def _split_insertion(insertion: YjsInsertion) -> Iterator[YjsInsertion]:
     """Split an insertion of text into insertions of at most ``SPLIT_AFTER_CHARACTERS`` characters."""
     if not isinstance(insertion.content, str):
         yield insertion
@@ -81,13 +81,13 @@ def _split_insertion(insertion: Insertion) -> Iterator[Insertion]:
         left = (insertion.client, part.end - 1)
 
 
-class Eraser:
+class EditContentEraser:
     """A callable that removes the erased content from a packed edit.
 
     The ids of that content stay, so that concurrent or offline edits still merge.
     """
 
-    def __init__(self, erasures: Sequence[Erasure]) -> None:
+    def __init__(self, erasures: Sequence[YjsRangeErasure]) -> None:
         self._has_erasures = bool(erasures)
         self._note_ranges = IdRangeSet(
             (erasure.client, erasure.start, erasure.end) for erasure in erasures if not erasure.pad
@@ -106,9 +106,11 @@ class Eraser:
             for insertion in update.insertions
             for part in self._erase_from_insertion(insertion)
         )
-        return replace(edit, update=encode_update(Update(remaining, update.deletions))).to_bytes()
+        return replace(
+            edit, update=encode_update(YjsUpdate(remaining, update.deletions))
+        ).to_bytes()
 
-    def _erase_from_insertion(self, insertion: Insertion) -> Iterator[Insertion]:
+    def _erase_from_insertion(self, insertion: YjsInsertion) -> Iterator[YjsInsertion]:
         """Split ``insertion`` at the edges of the erasures, and yield its parts, the erased ones without
         their content.
         """

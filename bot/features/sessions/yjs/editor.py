@@ -20,13 +20,13 @@ from bot.features.sessions.yjs.room import (
     SYNC,
     UPDATE,
     Cursor,
-    Room,
+    SessionRoom,
 )
 from bot.features.sessions.yjs.service import MAX_SESSION_BYTES, SessionService
 from bot.features.sessions.yjs.update import IMMUTABLE_NOTE_MESSAGE, decode_update
 from bot.features.sessions.yjs.warnings import list_limit_warnings
 from bot.record.session import SessionId
-from bot.state.feature_tables.sessions import MAX_EDITORS_PER_PARTICIPANT, Session
+from bot.state.feature_tables.sessions import MAX_EDITORS_PER_PARTICIPANT, SessionRecord
 from bot.system.clock import wall_clock
 
 MAX_AWARENESS_CHARACTERS = 4_000
@@ -45,7 +45,7 @@ class EditorRights(Protocol):
     @property
     def name(self) -> str: ...
 
-    async def check_access(self) -> tuple[Session, str | None]:
+    async def check_access(self) -> tuple[SessionRecord, str | None]:
         """Return the session, and the reason why the agent may not write in it or ``None`` if it may.
 
         Raises UserMistake if the agent may not read the session, and Outage.
@@ -59,7 +59,11 @@ class EditorConnection:
     """The server's side of the y-websocket protocol for one connected client."""
 
     def __init__(
-        self, sessions: SessionService, session_id: SessionId, room: Room, rights: EditorRights
+        self,
+        sessions: SessionService,
+        session_id: SessionId,
+        room: SessionRoom,
+        rights: EditorRights,
     ) -> None:
         self._sessions = sessions
         self._session_id = session_id
@@ -196,7 +200,7 @@ class EditorConnection:
 
     async def _check_access_and_register(
         self, clients: Collection[int]
-    ) -> tuple[Session, str | None]:
+    ) -> tuple[SessionRecord, str | None]:
         """Try once to register the new ids among ``clients``, and return the session and any reason not to write in it.
 
         That attempt is made at once, since the client may be gone before a second one.
@@ -268,7 +272,7 @@ class EditorConnection:
         """Send the document's state vector, which the client answers with the edits that this replica lacks."""
         self._queue_message(pack_values(SYNC, STEP_1, self._room.document.encode_state_vector()))
 
-    def _send_limit_warnings(self, session: Session) -> None:
+    def _send_limit_warnings(self, session: SessionRecord) -> None:
         for warning in list_limit_warnings(
             session, self._sessions.get_used_size_share(self._session_id), self._sessions.now()
         ):
@@ -279,7 +283,7 @@ class EditorConnection:
             self._sent_notices.add(text)
             self._queue_message(encode_notice(text))
 
-    def _get_own_client_ids(self, session: Session) -> frozenset[int]:
+    def _get_own_client_ids(self, session: SessionRecord) -> frozenset[int]:
         client_ids = (
             participant.editors
             for participant in session.participants
@@ -293,7 +297,7 @@ def encode_notice(text: str) -> bytes:
     return pack_values(AUTH, 0, text)
 
 
-def find_unowned_client_ids(clients: Collection[int], session: Session) -> set[int]:
+def find_unowned_client_ids(clients: Collection[int], session: SessionRecord) -> set[int]:
     """Return those of ``clients`` that are neither reserved for replicas nor registered to a participant."""
     unreserved = {client for client in clients if client not in RESERVED_CLIENT_IDS}
     return unreserved and unreserved.difference(

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from time import monotonic
 
 from bot.features.sessions.yjs.binary import pack_values
-from bot.features.sessions.yjs.document import Document
+from bot.features.sessions.yjs.document import SessionDocument
 
 SYNC, AWARENESS, AUTH, QUERY = range(4)
 STEP_1, STEP_2, UPDATE = range(3)
@@ -19,11 +19,11 @@ Cursor = tuple[int, int, str]
 """The awareness of one client: its id, a counter, and its state as JSON, which is ``null`` when it has left."""
 
 
-class Room:
+class SessionRoom:
     """A session's document in memory, which broadcasts its updates and cursors to the connected editors."""
 
     def __init__(self) -> None:
-        self.document = Document(lambda update: self._broadcast(SYNC, UPDATE, update))
+        self.document = SessionDocument(lambda update: self._broadcast(SYNC, UPDATE, update))
         self.editors: dict[Callable[[bytes], None], str] = {}
         """Maps the function that sends to each connected editor to the name of that editor's agent."""
         self.ended = asyncio.Event()

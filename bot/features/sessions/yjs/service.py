@@ -10,15 +10,22 @@ from typing import TYPE_CHECKING
 
 from bot.consensus.gossip.port import Health, Standing
 from bot.errors import UserMistake
-from bot.features.sessions.yjs.document import RESERVED_CLIENT_IDS, Document
+from bot.features.sessions.yjs.document import RESERVED_CLIENT_IDS, SessionDocument
 from bot.features.sessions.yjs.documents import SessionDocuments
-from bot.features.sessions.yjs.edit import Edit, split_update, unpack_edit
+from bot.features.sessions.yjs.edit import AcceptedEdit, split_update, unpack_edit
 from bot.features.sessions.yjs.room import Cursor
 from bot.features.sessions.yjs.store import EDIT_OVERHEAD_BYTES, EDITS_PER_PAGE, EditStore
-from bot.features.sessions.yjs.update import Insertion, Update, encode_update
+from bot.features.sessions.yjs.update import YjsInsertion, YjsUpdate, encode_update
 from bot.messaging.peers import Peers
-from bot.record.payload import Erased, Payload
-from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
+from bot.record.payload import Payload, TextsErased
+from bot.record.session import (
+    TASK_KINDS,
+    Note,
+    NoteConsistencyStrategy,
+    NoteKind,
+    SessionId,
+    YjsRangeErasure,
+)
 from bot.state.feature_tables.sessions import (
     SESSIONS,
     SessionContents,
@@ -30,7 +37,7 @@ from bot.system.notifier import Notifier
 from bot.vocabulary import Instant, TextId
 
 if TYPE_CHECKING:
-    from bot.cluster.gossip import Gossip
+    from bot.cluster.gossip import GossipDriver
 
 MAX_SESSION_BYTES = 8_000_000
 """The most bytes of all edits of one session. Replicas that are cut off from one another each accept up to this."""
@@ -57,7 +64,7 @@ class SessionService:
         origin: str,
     ) -> None:
         self.documents = SessionDocuments(store, state, words)
-        self.gossip: Gossip | None = None
+        self.gossip: GossipDriver | None = None
         self.fault: str | None = None
         self.now = now
         self.large_update_lock = asyncio.Lock()
@@ -75,9 +82,9 @@ class SessionService:
 
     def join_gossip(self, peers: Peers, members: Callable[[], Collection[str]]) -> None:
         """Set up the gossip with the other members of the group."""
-        from bot.cluster.gossip import Gossip  # noqa: PLC0415 only a group loads it
+        from bot.cluster.gossip import GossipDriver  # noqa: PLC0415 only a group loads it
 
-        self.gossip = Gossip(
+        self.gossip = GossipDriver(
             peers, self.documents, members, self._handle_cursor_message, self._hash_with_origin("")
         )
 
@@ -85,7 +92,7 @@ class SessionService:
         """React to a log entry that was just applied: unload documents with erased texts, and wake up if
         sessions changed.
         """
-        if isinstance(payload, Erased):
+        if isinstance(payload, TextsErased):
             self.documents.unload_rooms_with_texts(payload.texts)
         if before.tables is not after.tables and SESSIONS.of(before) is not SESSIONS.of(after):
             self._changed.notify_all()
@@ -111,7 +118,7 @@ class SessionService:
         if session is None:
             return SessionContents()
         logged = [note for note in session.logged if until is None or note.at <= until]
-        if session.strategy is Strategy.STRONG:
+        if session.strategy is NoteConsistencyStrategy.STRONG:
             return SessionContents(load_logged_notes(logged, self._words))
         await self.documents.sync_with_log()
         if self.gossip is not None:
@@ -123,7 +130,7 @@ class SessionService:
         if until is None:
             document = (await self.documents.get_or_load_room(session_id)).document
         else:
-            document = Document()
+            document = SessionDocument()
             document.add_logged_notes(logged, self._words)
             for count, edit in enumerate(await self.read_edits(session_id, until), 1):
                 document.add_update(edit.update)
@@ -147,7 +154,7 @@ class SessionService:
             self.gossip and self._store.sizes[session_id]
         )
 
-    async def read_edits(self, session_id: SessionId, until: Instant) -> list[Edit]:
+    async def read_edits(self, session_id: SessionId, until: Instant) -> list[AcceptedEdit]:
         """Return the stored edits of a session that were accepted up to the time ``until``."""
         edits = [
             unpack_edit(packed)
@@ -158,7 +165,7 @@ class SessionService:
 
     async def build_erasures(
         self, session_id: SessionId, notes: Collection[Note], *, pad: bool
-    ) -> tuple[Erasure, ...]:
+    ) -> tuple[YjsRangeErasure, ...]:
         """Return the erasures to log so that each replica erases ``notes``, and with ``pad`` the pad, in the
         document.
         """
@@ -203,18 +210,20 @@ class SessionService:
             note_time = Instant(max(times, default=note_time))
         note = Note(note_time, f"{author}/{client:x}-{clock:06}", author, kind, text)
         self.write_update(
-            session_id, author, Update((Insertion(client, clock, 1, note, note.key),))
+            session_id, author, YjsUpdate((YjsInsertion(client, clock, 1, note, note.key),))
         )
         await self._store.flush()
         return note
 
-    def write_update(self, session_id: SessionId, author: str, update: Update) -> None:
+    def write_update(self, session_id: SessionId, author: str, update: YjsUpdate) -> None:
         """Store and spread ``update``, which must already be checked. Raises UserMistake if the session is full."""
         edits = _pack_update_as_edits(self.now(), author, update)
         self._check_size_limit(session_id, edits)
         self._store_and_spread(session_id, edits)
 
-    async def write_large_update(self, session_id: SessionId, author: str, update: Update) -> None:
+    async def write_large_update(
+        self, session_id: SessionId, author: str, update: YjsUpdate
+    ) -> None:
         """Store and spread an update like ``write_update``, but let other coroutines run in between.
 
         The caller must hold ``large_update_lock``.
@@ -308,9 +317,11 @@ class SessionService:
         return int.from_bytes(sha256(f"{self._origin}/{name}".encode()).digest()[:8], "big")
 
 
-def _pack_update_as_edits(at: Instant, author: str, update: Update) -> list[bytes]:
+def _pack_update_as_edits(at: Instant, author: str, update: YjsUpdate) -> list[bytes]:
     """Split ``update`` into parts that gossip can carry, and pack each with its time and author."""
-    return [Edit(at, author, encode_update(part)).to_bytes() for part in split_update(update)]
+    return [
+        AcceptedEdit(at, author, encode_update(part)).to_bytes() for part in split_update(update)
+    ]
 
 
 def is_recently_heard(replica: Standing) -> bool:

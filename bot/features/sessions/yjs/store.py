@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from pathlib import Path
 
 from bot.errors import Outage
-from bot.messaging.database import Database
+from bot.messaging.database import LazyDatabase
 from bot.system.files import sync_to_disk
 
 EDIT_OVERHEAD_BYTES = 100
@@ -40,7 +40,7 @@ class EditStore:
         self.sizes: Counter[str] = Counter()
         """The bytes that each session counts towards the size limit."""
         self._path = path
-        self._db = Database(path, _SCHEMA, _REPAIR_ADVICE)
+        self._db = LazyDatabase(path, _SCHEMA, _REPAIR_ADVICE)
         has_file = path is not None and path.exists()
         self._needs_loading = has_file
         self._needs_purge = has_file

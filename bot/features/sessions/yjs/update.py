@@ -50,7 +50,7 @@ IdRange = tuple[int, int, int]
 
 
 @dataclass(frozen=True, slots=True)
-class Insertion:
+class YjsInsertion:
     """One insertion of a Yjs update: a note under ``key``, or text in the pad between ``left`` and ``right``."""
 
     client: int
@@ -85,7 +85,7 @@ class Insertion:
             for wide_count, offset in enumerate(wide_offsets, 1)
         ]
 
-    def slice_by_clock(self, start: int, end: int) -> "Insertion":
+    def slice_by_clock(self, start: int, end: int) -> "YjsInsertion":
         """Return the part of this insertion within a range of the clock. Half a surrogate pair becomes
         U+FFFD, as in Yjs.
         """
@@ -100,10 +100,10 @@ class Insertion:
 
 
 @dataclass(frozen=True, slots=True)
-class Update:
+class YjsUpdate:
     """A decoded Yjs update: its insertions, and the ranges of ids that it deletes."""
 
-    insertions: tuple[Insertion, ...] = ()
+    insertions: tuple[YjsInsertion, ...] = ()
     deletions: tuple[IdRange, ...] = ()
 
     def __bool__(self) -> bool:
@@ -114,7 +114,7 @@ def count_utf16_units(text: str) -> int:
     return len(text) if text.isascii() else len(text.encode("utf-16-le")) // 2
 
 
-def decode_update(data: bytes) -> Update:
+def decode_update(data: bytes) -> YjsUpdate:
     """Decode a Yjs update. Raises UserMistake if it is malformed, too large, or of a shape that sessions do
     not allow.
     """
@@ -142,10 +142,10 @@ def decode_update(data: bytes) -> Update:
         for _ in read_repeat_range():
             start = reader.read_varint()
             deletions.append((client, start, start + reader.read_varint()))
-    return Update(insertions, tuple(deletions))
+    return YjsUpdate(insertions, tuple(deletions))
 
 
-def _read_client_insertions(reader: BinaryReader, repeats: range) -> Iterator[Insertion]:
+def _read_client_insertions(reader: BinaryReader, repeats: range) -> Iterator[YjsInsertion]:
     """Read the insertions of one client from an update, skipping gaps in its clock."""
     client = reader.read_varint()
     clock = reader.read_varint()
@@ -160,7 +160,7 @@ def _read_client_insertions(reader: BinaryReader, repeats: range) -> Iterator[In
         yield insertion
 
 
-def _read_insertion(reader: BinaryReader, flags: int, client: int, clock: int) -> Insertion:
+def _read_insertion(reader: BinaryReader, flags: int, client: int, clock: int) -> YjsInsertion:
     content_type = flags & 31
     has_key = flags & _HAS_KEY_FLAG
     if content_type not in (_CONTENT_DELETED, _CONTENT_VALUE if has_key else _CONTENT_TEXT):
@@ -176,7 +176,7 @@ def _read_insertion(reader: BinaryReader, flags: int, client: int, clock: int) -
         key = None if left or right else reader.read_string()
         if key is None or reader.read_varint() != 1:
             raise UserMistake(IMMUTABLE_NOTE_MESSAGE)
-        return Insertion(
+        return YjsInsertion(
             client,
             clock,
             1,
@@ -185,7 +185,7 @@ def _read_insertion(reader: BinaryReader, flags: int, client: int, clock: int) -
         )
     text = reader.read_string() if content_type == _CONTENT_TEXT else None
     length = reader.read_varint() if text is None else count_utf16_units(text)
-    return Insertion(
+    return YjsInsertion(
         client=client, clock=clock, length=length, content=text, key=None, left=left, right=right
     )
 
@@ -211,7 +211,7 @@ def _read_note(reader: BinaryReader, key: str) -> Note:
 _NOTE_KINDS_BY_VALUE = {note_kind.value: note_kind for note_kind in NoteKind}
 
 
-def encode_update(update: Update) -> bytes:
+def encode_update(update: YjsUpdate) -> bytes:
     """Encode ``update`` in Yjs's format 1. The insertions of each client must follow one another without a gap."""
     inserted = defaultdict(list)
     deleted = defaultdict(list)
@@ -231,7 +231,7 @@ def encode_update(update: Update) -> bytes:
     return b"".join(chunks)
 
 
-def _encode_insertion(insertion: Insertion) -> bytes:
+def _encode_insertion(insertion: YjsInsertion) -> bytes:
     match insertion.content:
         case Note(at, _, by, kind, text):
             fields = (

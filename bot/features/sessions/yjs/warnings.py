@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables import sessions as limits
-from bot.state.feature_tables.sessions import Session
+from bot.state.feature_tables.sessions import SessionRecord
 from bot.vocabulary import Instant
 
 SESSION_CLOSED_MESSAGE = (
@@ -16,7 +16,9 @@ DOCUMENT_MISSING_MESSAGE = (
 )
 
 
-def list_limit_warnings(session: Session, used_size_share: float, now: Instant) -> Iterator[str]:
+def list_limit_warnings(
+    session: SessionRecord, used_size_share: float, now: Instant
+) -> Iterator[str]:
     """Yield a warning if the session ends soon, and one for each limit that an open session has nearly reached."""
     if now >= session.ends_at - limits.SESSION_WARNING_LEAD_TIME:
         end = "closes" if session.closed is None else "is deleted"

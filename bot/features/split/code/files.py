@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from bot.github.files import tree
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.files.tree import FileTree
-from bot.orchestrator.runtime.context import Context
-from bot.text.credential_files import may_hold_credentials
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.text.credential_files import is_likely_credential_path
 from bot.vocabulary import InstallationId, RepoId, RepoName
 
 MAX_FILE_BYTES = 500_000
@@ -27,7 +27,7 @@ MAX_REQUESTS_PER_SPLIT = 40
 
 
 @dataclass(slots=True)
-class Checkout:
+class RepositoryFiles:
     """The file list of a repository at one commit, and the texts that were fetched from it so far."""
 
     installation: InstallationId
@@ -46,14 +46,14 @@ class CodeFetcher:
     The caller decides who may see the files. Each method raises ``Outage`` if GitHub does not answer.
     """
 
-    def __init__(self, context: Context) -> None:
+    def __init__(self, context: WorkerContext) -> None:
         self._context = context
-        self._checkouts: dict[RepoId, Checkout] = {}
+        self._checkouts: dict[RepoId, RepositoryFiles] = {}
         self._requests_left = MAX_REQUESTS_PER_SPLIT
 
     async def check_out(
         self, repo: RepoId, installation: InstallationId, name: RepoName, commit: str | None = None
-    ) -> Checkout:
+    ) -> RepositoryFiles:
         """Return the repository's files as they were when this split first asked for them.
 
         That first call takes ``commit`` if it is given, and otherwise the newest commit.
@@ -71,18 +71,18 @@ class CodeFetcher:
             safe_tree = await self._context.run_in_thread(
                 lambda: _drop_credential_files(whole_tree)
             )
-            checkout = Checkout(installation, name, commit or "", whole_tree, safe_tree)
+            checkout = RepositoryFiles(installation, name, commit or "", whole_tree, safe_tree)
             self._checkouts.setdefault(repo, checkout)
         return self._checkouts[repo]
 
-    async def fetch_text(self, checkout: Checkout, path: str) -> str | None:
+    async def fetch_text(self, checkout: RepositoryFiles, path: str) -> str | None:
         """Return the text of a file of the checkout, or ``None`` if the file is too large or not text."""
         if checkout.texts.get(path) is None and checkout.tree.sizes[path] <= MAX_FILE_BYTES:
             call = build_contents_call(checkout.installation, checkout.name, path, checkout.commit)
             checkout.texts[path] = _decode_text_file(read_contents(await self._context.send(call)))
         return checkout.texts.get(path)
 
-    async def fetch_texts(self, checkout: Checkout, paths: Iterable[str]) -> None:
+    async def fetch_texts(self, checkout: RepositoryFiles, paths: Iterable[str]) -> None:
         """Add as many of the first ``paths`` to ``checkout.texts`` as the limits allow."""
         missing = (path for path in paths if path not in checkout.texts)
         batches = list(_split_into_batches(missing, checkout.tree.sizes))
@@ -96,7 +96,7 @@ class CodeFetcher:
 
 def _drop_credential_files(whole_tree: FileTree) -> FileTree:
     sizes = {
-        path: size for path, size in whole_tree.sizes.items() if not may_hold_credentials(path)
+        path: size for path, size in whole_tree.sizes.items() if not is_likely_credential_path(path)
     }
     return FileTree(sizes, whole_tree.is_complete)
 

@@ -5,24 +5,24 @@ The record itself contains no code.
 
 from dataclasses import dataclass
 
-from bot.crews.proposal import FileQuestion, Lookup
+from bot.crews.proposal import FileQuestion, LookupKind
 from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class FileLookupRecord:
     """One question that the planner asked about the files of ``repo`` at ``commit``."""
 
     repo: RepoId
     commit: str
-    lookup: Lookup
+    lookup: LookupKind
     asked: FileQuestion
     digest: str
     """The digest of the texts that the planner got in reply."""
 
 
 @dataclass(frozen=True, slots=True)
-class Readings:
+class FileLookupRecords:
     """All questions about files that the planner asked in one split, in the form in which they are logged."""
 
-    readings: tuple[Reading, ...]
+    readings: tuple[FileLookupRecord, ...]

@@ -6,20 +6,20 @@ from collections.abc import Callable, Iterable
 from functools import cache, partial
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import FileQuestion, Lookup
+from bot.crews.proposal import FileQuestion, LookupKind
 from bot.errors import Outage
 from bot.features.split import verify
 from bot.features.split.code import views
-from bot.features.split.code.files import Checkout, CodeFetcher
+from bot.features.split.code.files import CodeFetcher, RepositoryFiles
 from bot.features.split.code.quotes import (
     PrivateCodeDetector,
     drop_code_blocks,
     find_code_blocks,
     find_code_fragments,
 )
-from bot.features.split.code.readings import Reading
+from bot.features.split.code.readings import FileLookupRecord
 from bot.github.writes.marker import hash_text
-from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.credential_files import redact_file_for_model
@@ -32,8 +32,10 @@ MAX_REPOS_IN_WARNING = 20
 """The most repositories that the warning not to quote a private file names."""
 _README_NAMES = ("README.md", "readme.md", "README.rst", "README")
 _LINE_NUMBER_SUFFIX = re.compile(r"(?::|#L)([0-9]{1,7})(?:-L?[0-9]*)?$")
-_NO_REPOSITORY_ERROR = {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
-_NO_PATH_ERROR = {"error": f"There is nothing at this path that you may read. Call {Lookup.FILES}."}
+_NO_REPOSITORY_ERROR = {"error": f"There is no such repository. Call {LookupKind.REPOSITORIES}."}
+_NO_PATH_ERROR = {
+    "error": f"There is nothing at this path that you may read. Call {LookupKind.FILES}."
+}
 _NOT_SHARED_ERROR = {"error": "You may not see the files of this repository. Go on without them."}
 _WITHHELD_ERROR = {"error": "This file exists, but it is too large, no text, or holds credentials."}
 
@@ -43,21 +45,23 @@ ToolAnswer = dict[str, object]
 class CodeTools:
     """Answers the planner's calls to list, search and read files, during one split of ``plan``."""
 
-    def __init__(self, plan: IssueId, context: Context, audience: Callable[[], Audience]) -> None:
+    def __init__(
+        self, plan: IssueId, context: WorkerContext, audience: Callable[[], Audience]
+    ) -> None:
         self._plan = plan
         self._context = context
         self._audience = audience
         self._files = CodeFetcher(context)
         self.seen_texts: defaultdict[RepoId, list[str]] = defaultdict(list)
         """The texts that the crew got, by repository."""
-        self.readings: list[Reading] = []
+        self.readings: list[FileLookupRecord] = []
         """The tool calls by which the crew got ``seen_texts``."""
         self.unshared_repos: set[RepoId] = set()
         """The repositories whose files the crew asked for but may not see."""
         self.unavailable_repos: set[RepoId] = set()
         """The repositories whose files the crew asked for but GitHub did not deliver."""
 
-    async def check_out(self, repo: RepoId, commit: str | None = None) -> Checkout | None:
+    async def check_out(self, repo: RepoId, commit: str | None = None) -> RepositoryFiles | None:
         """Return the files of ``repo``, if the plan's readers may see them. Raises Outage."""
         state = self._context.state
         repository = state.repositories[repo]
@@ -67,7 +71,7 @@ class CodeTools:
             repo, repository.installation, repository.snapshot.name, commit
         )
 
-    async def answer_tool_call(self, lookup: Lookup, question: FileQuestion) -> ToolAnswer:
+    async def answer_tool_call(self, lookup: LookupKind, question: FileQuestion) -> ToolAnswer:
         """Answer one of the planner's tool calls about files, and record what it was shown. Raises Outage."""
         repo = self._plan.repo if not question.repository.strip() else None
         repo = repo or verify.resolve_repository_name(question.repository, self._audience())
@@ -87,7 +91,7 @@ class CodeTools:
         texts = _list_revealed_texts(lookup, answer)
         self.seen_texts[repo] += texts
         self.readings.append(
-            Reading(repo, checkout.commit, lookup, question, hash_text(repr(texts)))
+            FileLookupRecord(repo, checkout.commit, lookup, question, hash_text(repr(texts)))
         )
         return {
             "repository": self._audience().render_repo_name(repo),
@@ -95,7 +99,7 @@ class CodeTools:
             **answer,
         }
 
-    async def replay_readings(self, readings: Iterable[Reading]) -> bool:
+    async def replay_readings(self, readings: Iterable[FileLookupRecord]) -> bool:
         """Repeat the tool calls from before a restart, to restore ``seen_texts``.
 
         Return whether GitHub delivered all of the same texts again.
@@ -168,13 +172,13 @@ class CodeTools:
         return leaks_code
 
     async def _run_tool(
-        self, checkout: Checkout, lookup: Lookup, question: FileQuestion
+        self, checkout: RepositoryFiles, lookup: LookupKind, question: FileQuestion
     ) -> ToolAnswer:
         tools = {
-            Lookup.README: self._read_readme,
-            Lookup.FILES: self._list_files,
-            Lookup.CODE: self._search_code,
-            Lookup.FILE: self._read_file,
+            LookupKind.README: self._read_readme,
+            LookupKind.FILES: self._list_files,
+            LookupKind.CODE: self._search_code,
+            LookupKind.FILE: self._read_file,
         }
         return await tools[lookup](checkout, question)
 
@@ -190,7 +194,7 @@ class CodeTools:
         names = sorted(map(audience.render_repo_name, forbidden_repos))[:MAX_REPOS_IN_WARNING]
         return {"private_so_never_quote_or_describe_in": names} if names else {}
 
-    async def _read_readme(self, checkout: Checkout, _: FileQuestion) -> ToolAnswer:
+    async def _read_readme(self, checkout: RepositoryFiles, _: FileQuestion) -> ToolAnswer:
         path = next((name for name in _README_NAMES if name in checkout.tree.sizes), None)
         text = await self._files.fetch_text(checkout, path) if path else None
         screened = (
@@ -203,7 +207,7 @@ class CodeTools:
         visible = strip_hidden_text(screened[: 10 * MAX_README_CHARS])
         return {"untrusted_text": truncate_line(visible, MAX_README_CHARS)}
 
-    async def _list_files(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
+    async def _list_files(self, checkout: RepositoryFiles, question: FileQuestion) -> ToolAnswer:
         folder = _normalize_path(question.path)
         paths = views.select_paths_in_folder(checkout.tree.sizes, folder)
         if not paths:
@@ -211,7 +215,7 @@ class CodeTools:
         listing = await self._context.run_in_thread(partial(views.render_file_list, paths, folder))
         return {**listing, **_describe_incompleteness(checkout, ())}
 
-    async def _search_code(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
+    async def _search_code(self, checkout: RepositoryFiles, question: FileQuestion) -> ToolAnswer:
         query = views.parse_query(question.words)
         if not query.alternatives:
             return {"error": "Give a name or a few words to search for."}
@@ -231,7 +235,7 @@ class CodeTools:
             **_describe_incompleteness(checkout, paths),
         }
 
-    async def _read_file(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
+    async def _read_file(self, checkout: RepositoryFiles, question: FileQuestion) -> ToolAnswer:
         path = _normalize_path(question.path)
         first_line = 1
         if path not in checkout.tree.sizes and (line := _LINE_NUMBER_SUFFIX.search(path)):
@@ -248,12 +252,12 @@ class CodeTools:
         return {"path": path, **excerpt} if excerpt else {**_WITHHELD_ERROR}
 
 
-def _list_revealed_texts(lookup: Lookup, answer: ToolAnswer) -> list[str]:
+def _list_revealed_texts(lookup: LookupKind, answer: ToolAnswer) -> list[str]:
     """List the file contents and file paths that a tool's ``answer`` reveals."""
     texts = [str(text) for key, text in answer.items() if "untrusted" in key]
     if "path" in answer:
         texts.append(str(answer["path"]))
-    if lookup is Lookup.FILES:
+    if lookup is LookupKind.FILES:
         texts += views.parse_file_list(str(answer.get("untrusted_text", "")))
     return texts
 
@@ -263,7 +267,7 @@ def _normalize_path(path: str) -> str:
     return "/".join(part for part in parts if part not in ("", "."))
 
 
-def _describe_incompleteness(checkout: Checkout, searched: Iterable[str]) -> ToolAnswer:
+def _describe_incompleteness(checkout: RepositoryFiles, searched: Iterable[str]) -> ToolAnswer:
     """Return a note on what an answer does not cover, so that the planner does not take a missing result as proof."""
     if count := sum(path not in checkout.texts for path in searched):
         return {"incomplete": f"{count} files were not searched. Name a folder, or read a file."}

@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from bot.features.split import comment
 from bot.features.split.dependencies.new_issues import list_existing_blockers
 from bot.features.split.dependency_check import DependencyCheck
-from bot.features.split.facts import NewDependency, Part
-from bot.features.split.texts import Mistake
+from bot.features.split.facts import NewDependency, SplitPart
+from bot.features.split.texts import SplitMistake
 from bot.features.split.verify import resolve_item_name
 from bot.frozen import dataclass, replace
 from bot.orchestrator.say.audience import Audience
@@ -17,14 +17,14 @@ from bot.vocabulary import IssueId
 class TickedDependencies:
     """The result of checking the ticked dependencies of a proposal: those to link, and the mistakes in the others."""
 
-    parts: tuple[Part, ...]
+    parts: tuple[SplitPart, ...]
     """The new issues, each with the existing issues that are to wait for it."""
     dependencies: tuple[NewDependency, ...]
-    mistakes: tuple[Mistake, ...]
+    mistakes: tuple[SplitMistake, ...]
 
 
 def check_ticked_dependencies(
-    proposal: str, parts: Sequence[Part], plan: IssueId, audience: Audience
+    proposal: str, parts: Sequence[SplitPart], plan: IssueId, audience: Audience
 ) -> TickedDependencies:
     """Return the valid dependencies that are ticked in ``proposal``, and what is wrong with the others.
 
@@ -35,22 +35,22 @@ def check_ticked_dependencies(
     written = comment.parse_proposal(proposal)
     keys = {*written.unticked, *written.unreadable, *(issue.key for issue in written.issues)}
     dependencies: list[NewDependency] = []
-    mistakes: list[Mistake] = []
+    mistakes: list[SplitMistake] = []
     ticked = (row for row in comment.parse_dependencies(proposal) if row.ticked)
     for row in ticked:
         if not row.is_well_formed or (row.waits_for_proposed_issue and row.items[1] not in keys):
-            mistakes.append(Mistake(row.key, "unreadable-dependency"))
+            mistakes.append(SplitMistake(row.key, "unreadable-dependency"))
         elif part := new_issues.get(row.items[1]):
             item = resolve_item_name(row.items[0], audience)
             blockers = list_existing_blockers(part.key, written, audience)
             if obstacle := check.accept_dependency_on_new_issue(item, part.repo, blockers):
-                mistakes.append(Mistake(row.key, obstacle.value))
+                mistakes.append(SplitMistake(row.key, obstacle.value))
             elif item is not None and item not in part.holds_up:
                 new_issues[part.key] = replace(part, holds_up=(*part.holds_up, item))
         elif row.waits_for_proposed_issue:
             continue
         elif obstacle := check.accept_link(check.resolve_link(*row.items)):
-            mistakes.append(Mistake(row.key, obstacle.value))
+            mistakes.append(SplitMistake(row.key, obstacle.value))
         elif len(check.accepted) > len(dependencies):
             dependencies.append(NewDependency(row.key, check.accepted[-1]))
     return TickedDependencies(tuple(new_issues.values()), tuple(dependencies), tuple(mistakes))

@@ -4,22 +4,22 @@ from collections.abc import Iterator
 
 from bot.features.split.facts import Split
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.link import Link, LinkDeclared, LinkDeclined, Origin
+from bot.record.link import Link, LinkAddedByCommand, LinkDeclinedByCommand, Origin
 from bot.state.model import State
 from bot.state.visibility import may_link_items, may_readers_know
 
 
 def sync_dependency_links(
     split: Split, situation: Situation
-) -> Iterator[LinkDeclared | LinkDeclined]:
+) -> Iterator[LinkAddedByCommand | LinkDeclinedByCommand]:
     """Yield the facts that link the dependencies of ``split``, or unlink them if it is undone."""
     state = situation.known
     for link in split.list_new_links():
         if split.undone:
             if _is_stated_only_by_split(split, link, state):
-                yield LinkDeclined(link, split.undone, native_stays=True)
+                yield LinkDeclinedByCommand(link, split.undone, native_stays=True)
         elif _may_declare_link(split, link, state) and not _is_declared(link, state):
-            yield LinkDeclared(link, Origin(link.source), split.by, situation.now)
+            yield LinkAddedByCommand(link, Origin(link.source), split.by, situation.now)
 
 
 def _may_declare_link(split: Split, link: Link, state: State) -> bool:

@@ -18,7 +18,7 @@ from bot.features.split.texts import TEXTS
 from bot.features.split.verify import VerifiedProposal, resolve_item_name
 from bot.features.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import DraftEngine
+from bot.record.draft import DraftAuthorKind
 from bot.record.link import Link
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
@@ -48,7 +48,7 @@ def add_dependency_section(
     """
     say = TEXTS[audience.language]
     check = DependencyCheck(draft.item, audience)
-    is_by_model = verified is not None and proposal.engine is DraftEngine.CREW
+    is_by_model = verified is not None and proposal.engine is DraftAuthorKind.CREW
     reasons = _accept_missing_links(
         check, draft.item, verified.dependencies if verified and is_by_model else (), audience
     )

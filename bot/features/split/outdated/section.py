@@ -16,15 +16,15 @@ from bot.features.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.entries import Entry
+from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_entries
-from bot.text.plan.details import TaskDetails
-from bot.text.plan.places import build_placed_lines, list_body_lines
-from bot.text.plan.source_mark import parse_source_mark
-from bot.text.relations import build_grammar
+from bot.text.outline import read_outline_entries
+from bot.text.plan.details import TaskDetailsReader
+from bot.text.plan.places import build_line_hierarchy, list_lines_except_front_matter_and_html
+from bot.text.plan.source_mark import parse_source_file_mark
+from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueId
-from bot.work.listing import read_listing
+from bot.work.listing import build_plan_entry_listing
 
 
 def add_outdated_section(
@@ -36,7 +36,7 @@ def add_outdated_section(
     issues.
     """
     body = audience.state.items[plan].body
-    if body is None or parse_source_mark(audience.words(body) or "") is None:
+    if body is None or parse_source_file_mark(audience.words(body) or "") is None:
         return proposal
     say = TEXTS[audience.language]
     rows = dict(_OutdatedIssueFinder(plan, audience).list_outdated_rows())
@@ -64,17 +64,19 @@ class _OutdatedIssueFinder:
         plan_entries = PLAN_ENTRIES.of(audience.state).get(plan)
         source = (audience.words(plan_entries.text) if plan_entries else None) or ""
         document = parse_markdown(source)
-        entries = read_entries(document, build_grammar(), MAX_FACT_TEXT_LENGTH)
-        self._details = TaskDetails(
-            entries, build_placed_lines(list_body_lines(document), source), source
+        entries = read_outline_entries(document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
+        self._details = TaskDetailsReader(
+            entries,
+            build_line_hierarchy(list_lines_except_front_matter_and_html(document), source),
+            source,
         )
         # A cancelled row is no step any more, but its issue may still be paired with it by its title.
         work_entries = (
             entry for entry in entries if entry.step or entry.stands or entry.ticked is not None
         )
         entry_at = {entry.start: entry for entry in work_entries}
-        self._lines_by_issue = defaultdict[IssueId, list[Entry]](list)
-        for listed in read_listing(plan, audience.work, as_master=True).entries:
+        self._lines_by_issue = defaultdict[IssueId, list[OutlineEntry]](list)
+        for listed in build_plan_entry_listing(plan, audience.work, as_master=True).entries:
             if listed.start not in entry_at:
                 continue
             for item in listed.items:
@@ -123,7 +125,7 @@ class _OutdatedIssueFinder:
         new_words = self._find_reworded_title(item, changed)
         return None if new_words is None else ("reworded", new_words)
 
-    def _find_reworded_title(self, item: IssueId, changed: Sequence[Entry]) -> str | None:
+    def _find_reworded_title(self, item: IssueId, changed: Sequence[OutlineEntry]) -> str | None:
         """Return the title of the first ``changed`` line that was really reworded, or ``None``.
 
         A change of a line's status or dependencies is not a rewording, nor is a wording that the issue

@@ -21,19 +21,28 @@ from bot.frozen import dataclass
 from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
-from bot.text.entries import Entry, EntryKind
+from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.markdown.reader import parse_markdown
 from bot.text.order.implied_order import find_enclosing_phase, infer_task_order
-from bot.text.outline import read_entries, read_outline
+from bot.text.outline import read_outline, read_outline_entries
 from bot.text.plan.columns import choose_title_cells
-from bot.text.plan.details import Excerpt, TaskDetails
-from bot.text.plan.numbering import STEP_NAME, TASK_ID, TASK_TAG, find_section_numbers
-from bot.text.plan.places import PlacedLine, build_placed_lines, list_body_lines
-from bot.text.plan.steps import is_dropped_work, is_manual_task, is_postponed
-from bot.text.relations import build_grammar
+from bot.text.plan.details import SourceExcerpt, TaskDetailsReader
+from bot.text.plan.numbering import (
+    STEP_NAME,
+    TASK_ID,
+    TASK_TAG,
+    find_numbers_of_issue_numbered_headings,
+)
+from bot.text.plan.places import (
+    LineWithAncestors,
+    build_line_hierarchy,
+    list_lines_except_front_matter_and_html,
+)
+from bot.text.plan.steps import is_cancelled_work_row, is_manual_task, is_postponed
+from bot.text.relations import build_grammar_settings
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
-from bot.work.listing import read_listing
+from bot.work.listing import build_plan_entry_listing
 
 _TEST_WORD = re.compile(r"\btests?\b", re.IGNORECASE)
 _TASK_HEADING = re.compile(r"(?:task|t[âa]che) [0-9]", re.IGNORECASE)
@@ -68,17 +77,26 @@ class LineSplitter:
         self._audience = audience
         self._say = TEXTS[audience.language]
         document = parse_markdown(source)
-        self._entries = read_entries(document, build_grammar(), MAX_FACT_TEXT_LENGTH)
+        self._entries = read_outline_entries(
+            document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH
+        )
         self._entry_at = {entry.start: entry for entry in self._entries}
         seal = find_seal(source)
         signature = seal.note_span if seal else range(0)
-        body_lines = [line for line in list_body_lines(document) if line.start not in signature]
-        self._section_numbers = find_section_numbers(body_lines)
-        places = build_placed_lines(body_lines, source)
+        body_lines = [
+            line
+            for line in list_lines_except_front_matter_and_html(document)
+            if line.start not in signature
+        ]
+        self._section_numbers = find_numbers_of_issue_numbered_headings(body_lines)
+        places = build_line_hierarchy(body_lines, source)
         self._place_at = {place.line.start: place for place in places}
-        self._details = TaskDetails(self._entries, places, source)
+        self._details = TaskDetailsReader(self._entries, places, source)
         self._order = infer_task_order(
-            document, build_grammar(), read_outline(document, build_grammar()), places
+            document,
+            build_grammar_settings(),
+            read_outline(document, build_grammar_settings()),
+            places,
         )
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
@@ -144,7 +162,7 @@ class LineSplitter:
             name for name, item in self._resolve_dependency_names(group).items() if not item
         ]
 
-    def _list_line_places(self, group: Sequence[int]) -> list[PlacedLine]:
+    def _list_line_places(self, group: Sequence[int]) -> list[LineWithAncestors]:
         return [self._place_at[start] for start in group if start in self._place_at]
 
     def _is_held_back(self, group: Sequence[int]) -> bool:
@@ -162,7 +180,9 @@ class LineSplitter:
         line waits for.
         """
         items = self._map_lines_to_open_items()
-        for line in read_listing(self._plan, self._audience.work, as_master=True).entries:
+        for line in build_plan_entry_listing(
+            self._plan, self._audience.work, as_master=True
+        ).entries:
             rows = self._order.in_cells.get(line.start, [])
             blockers = [
                 *line.requires,
@@ -218,7 +238,7 @@ class LineSplitter:
                 groups += ((start,) for start in starts)
         return sorted(groups)
 
-    def _find_task_of_step(self, entry: Entry) -> Entry | None:
+    def _find_task_of_step(self, entry: OutlineEntry) -> OutlineEntry | None:
         """Find the heading such as "Task 2" above a line such as "Step 1"."""
         parent = self._find_parent(entry) if STEP_NAME.match(entry.words) else None
         return parent if parent and _TASK_HEADING.match(parent.words) else None
@@ -226,10 +246,10 @@ class LineSplitter:
     def _map_lines_to_open_items(self) -> dict[int, list[IssueId]]:
         """Return the open items that each line of the plan has already, by the line's offset."""
         work = self._audience.work
-        entries = read_listing(self._plan, work, as_master=True).entries
+        entries = build_plan_entry_listing(self._plan, work, as_master=True).entries
         return {entry.start: [*filter(work.is_open, entry.items)] for entry in entries}
 
-    def _read_repo_and_title(self, entry: Entry) -> tuple[RepoId, str]:
+    def _read_repo_and_title(self, entry: OutlineEntry) -> tuple[RepoId, str]:
         """Return the repository that a line's issue belongs in, and the text of its title."""
         for candidate in self._details.list_repository_hints(entry):
             repo = resolve_repository_name(candidate.name, self._audience)
@@ -251,7 +271,7 @@ class LineSplitter:
             lines=tuple(self._lines[start] for start in group),
         )
 
-    def _build_issue_title(self, entries: Sequence[Entry]) -> str:
+    def _build_issue_title(self, entries: Sequence[OutlineEntry]) -> str:
         """Build the title of the issue for the lines ``entries``.
 
         The title of a single line begins with the line that it is nested in, or with its heading if another
@@ -266,40 +286,42 @@ class LineSplitter:
         if len(entries) > 1 and phase and phase.line.start in self._entry_at:
             heading = self._entry_at[phase.line.start]
             story = re.sub(r"^[^:]*: | \(Priorit[^)]*\).*", "", heading.words)
-            return render_title(Excerpt(story, heading.start, heading.end), None, self._source)
+            return render_title(
+                SourceExcerpt(story, heading.start, heading.end), None, self._source
+            )
         may_cite = repo_and_title[0] == self._plan.repo and not self._section_numbers
         parent = self._find_parent(first)
         has_id = TASK_ID.match(self._details.read_title(first).words)
-        needs_parent_prefix = parent and parent.kind is EntryKind.TASK and not has_id
+        needs_parent_prefix = parent and parent.kind is OutlineEntryKind.TASK and not has_id
         prefix = (
             self._details.read_title(parent)
             if parent and (needs_parent_prefix or self._title_counts[repo_and_title] > 1)
             else None
         )
         return render_title(
-            Excerpt(repo_and_title[1], first.start, first.end),
+            SourceExcerpt(repo_and_title[1], first.start, first.end),
             prefix,
             self._source,
             may_cite=may_cite,
         )
 
-    def _find_parent(self, entry: Entry) -> Entry | None:
+    def _find_parent(self, entry: OutlineEntry) -> OutlineEntry | None:
         """Return the line or heading that ``entry`` stands directly under, if any."""
         return None if entry.under is None else self._entries[entry.under]
 
-    def _find_common_ancestor(self, entries: Sequence[Entry]) -> Entry | None:
+    def _find_common_ancestor(self, entries: Sequence[OutlineEntry]) -> OutlineEntry | None:
         """Find the nearest line or heading that all ``entries`` stand under."""
         shared = self._list_ancestors(entries[0])
         for entry in entries[1:]:
             shared = [ancestor for ancestor in self._list_ancestors(entry) if ancestor in shared]
         return shared[0] if shared else None
 
-    def _list_ancestors(self, entry: Entry) -> list[Entry]:
+    def _list_ancestors(self, entry: OutlineEntry) -> list[OutlineEntry]:
         """List the lines and headings that ``entry`` stands under, the nearest first."""
         parent = self._find_parent(entry)
         return [parent, *self._list_ancestors(parent)] if parent else []
 
-    def _build_issue_body(self, entries: Sequence[Entry]) -> str:
+    def _build_issue_body(self, entries: Sequence[OutlineEntry]) -> str:
         """Build an issue's body: its lines with their details, then their criteria, then what they share with
         other lines.
         """
@@ -313,26 +335,30 @@ class LineSplitter:
                     words=render_as_code(self._details.read_title(first).words), above=ancestor_text
                 )
             )
-            rows += self._render_bullet_list("", self._details.list_details(first))
+            rows += self._render_bullet_list("", self._details.list_detail_lines(first))
         else:
             rows += self._say.lines_body(above=ancestor_text), ""
             for entry in entries:
                 rows.append(f"- {render_inert_line(self._details.read_title(entry), self._source)}")
                 rows += (
                     f"  - {render_inert_line(line, self._source)}"
-                    for line in self._details.list_details(entry)
+                    for line in self._details.list_detail_lines(entry)
                 )
-        own_criteria = [line for entry in entries for line in self._details.list_criteria(entry)[0]]
+        own_criteria = [
+            line
+            for entry in entries
+            for line in self._details.list_own_and_shared_criteria(entry)[0]
+        ]
         rows += self._render_bullet_list(self._say.own_criteria(), own_criteria)
         rows += self._render_bullet_list(
-            self._say.shared_context(), self._details.list_context(first)
+            self._say.shared_context(), self._details.list_group_and_phase_notes(first)
         )
         rows += self._render_bullet_list(
-            self._say.shared_criteria(), self._details.list_criteria(first)[1]
+            self._say.shared_criteria(), self._details.list_own_and_shared_criteria(first)[1]
         )
         return _join_rows_that_fit(rows, self._say.rest_in_plan())
 
-    def _render_bullet_list(self, label: str, lines: Sequence[Excerpt]) -> list[str]:
+    def _render_bullet_list(self, label: str, lines: Sequence[SourceExcerpt]) -> list[str]:
         if not lines:
             return []
         rows = [f"- {render_inert_line(line, self._source)}" for line in lines]
@@ -355,7 +381,7 @@ class LineSplitter:
             yield self._say.waits_for_unticked(names=", ".join(waiting))
         dropped = [
             " ".join(cell.words for cell in choose_title_cells(place.cells))
-            for place in filter(is_dropped_work, self._place_at.values())
+            for place in filter(is_cancelled_work_row, self._place_at.values())
         ]
         if dropped:
             yield self._say.dropped_lines(names=_render_first_names(dropped))

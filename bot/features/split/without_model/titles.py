@@ -6,7 +6,7 @@ from itertools import pairwise
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.text.escape import format_inline_code
 from bot.text.plain import truncate_line
-from bot.text.plan.details import Excerpt
+from bot.text.plan.details import SourceExcerpt
 
 MAX_TITLE_PREFIX_CHARS = 50
 """The most code points of a title's prefix, which names the line or heading that the line stands under."""
@@ -22,7 +22,7 @@ _MARKUP_IN_BODY = re.compile(rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?
 
 
 def render_title(
-    line: Excerpt, parent: Excerpt | None, source: str, *, may_cite: bool = False
+    line: SourceExcerpt, parent: SourceExcerpt | None, source: str, *, may_cite: bool = False
 ) -> str:
     """Render a plan line as the title of an issue, prefixed with its ``parent`` line if that is given.
 
@@ -40,12 +40,14 @@ def render_title(
     )
 
 
-def render_inert_line(line: Excerpt, source: str) -> str:
+def render_inert_line(line: SourceExcerpt, source: str) -> str:
     """Render ``line`` for an issue's body so that it mentions nobody, links nothing and gives no command."""
     return _restore_code_spans(line.words, _find_code_spans(line, source), _MARKUP_IN_BODY)
 
 
-def _shorten_title_to_fit(line: Excerpt, source: str, limit: int, markup: re.Pattern[str]) -> str:
+def _shorten_title_to_fit(
+    line: SourceExcerpt, source: str, limit: int, markup: re.Pattern[str]
+) -> str:
     spans = _find_code_spans(line, source)
     titles = (
         _restore_code_spans(truncate_line(line.words, size), spans, markup)
@@ -54,7 +56,7 @@ def _shorten_title_to_fit(line: Excerpt, source: str, limit: int, markup: re.Pat
     return next(title for title in titles if len(title) <= limit)
 
 
-def _find_code_spans(line: Excerpt, source: str) -> list[str]:
+def _find_code_spans(line: SourceExcerpt, source: str) -> list[str]:
     return [span[2].strip() for span in _CODE_SPAN.finditer(source, line.start, line.end)]
 
 

@@ -25,7 +25,7 @@ from bot.lab.sandbox.model.records import CLOSED_AS, VERDICTS
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.stories.table import Table, each, table_of
-from bot.record.session import NoteKind, Strategy
+from bot.record.session import NoteConsistencyStrategy, NoteKind
 from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Relation, Visibility
 
 Fields = Mapping[str, Any]
@@ -35,7 +35,7 @@ _CHOICES = {
     "needs": ("webhooks", "app"),
     "reason": CLOSED_AS,
     "state": STATES,
-    "strategy": tuple(Strategy),
+    "strategy": tuple(NoteConsistencyStrategy),
     "verdict": VERDICTS,
 }
 

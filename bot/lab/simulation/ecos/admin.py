@@ -16,7 +16,7 @@ from bot.lab.simulation.ecos.fleet import Fleet
 from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, SharedParts
 from bot.lab.simulation.options import SMALLEST
 from bot.lab.simulation.timeline import SECOND
-from bot.record.group import Seat
+from bot.record.group import GroupMemberSeat
 from bot.record.policy import Policy
 
 _TWO = 0.3
@@ -30,7 +30,7 @@ class Admin:
 
     def __init__(self, shared: SharedParts, fleet: Fleet) -> None:
         self.policy: Policy | None = None
-        self.leaving: dict[Seat, Pipeline | None] = {}
+        self.leaving: dict[GroupMemberSeat, Pipeline | None] = {}
         self._world, self._census, self._fleet = shared.world, shared.census, fleet
         self._dice = Dice(shared.world.options.seed, "admin")
         self._issued: Counter[NodeId] = Counter()
@@ -60,9 +60,9 @@ class Admin:
     def diverged(self) -> bool:
         return any(one.process and one.process.diverged for one in self._fleet.replicas.values())
 
-    def issue(self, name: NodeId) -> Seat:
+    def issue(self, name: NodeId) -> GroupMemberSeat:
         self._issued[name] += 1
-        return Seat(f"{name}", f"{name}", f"{name}.{self._issued[name]}")
+        return GroupMemberSeat(f"{name}", f"{name}", f"{name}.{self._issued[name]}")
 
     def begin(self) -> None:
         options = self._world.options
@@ -149,7 +149,7 @@ class Admin:
 
         self._ask(f"add {seat.serial}", add)
 
-    def _remove(self, seat: Seat) -> None:
+    def _remove(self, seat: GroupMemberSeat) -> None:
         async def remove(at: Pipeline) -> None:
             try:
                 await at.changes.remove_member(seat.name)
@@ -210,5 +210,5 @@ class Admin:
             process.diverge()
 
 
-def _host(seat: Seat) -> NodeId:
+def _host(seat: GroupMemberSeat) -> NodeId:
     return NodeId(int(seat.address))

@@ -14,21 +14,21 @@ from bot.lab.simulation.checks import Electorate, Violated
 from bot.lab.simulation.world import World
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
-from bot.record.clients import InboxRead
+from bot.record.clients import InboxMarkedRead
 from bot.record.entry import CommittedEntry
-from bot.record.group import GroupChanged, ReleaseVersion, Seat
+from bot.record.group import GroupMemberSeat, ReplicaGroupChanged, SupportedLogVersions
 from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import Index
 
-NOVELTY = codec.encode(InboxRead("nobody", Index(0), 0), "novelty")
+NOVELTY = codec.encode_as_proposal(InboxMarkedRead("nobody", Index(0), 0), "novelty")
 """An entry without an effect, of a kind that release 0 does not know."""
 
 
 @cache
-def version_of(release: int) -> ReleaseVersion:
+def version_of(release: int) -> SupportedLogVersions:
     kinds = tuple(one for one in get_own_version().kinds if release or one[0] != NOVELTY.kind)
-    return ReleaseVersion(release, release, kinds)
+    return SupportedLogVersions(release, release, kinds)
 
 
 async def digest(release: int, state: State) -> str:
@@ -47,7 +47,7 @@ class Census:
     """
 
     def __init__(self, world: World) -> None:
-        self.seats: dict[str, Seat] = {}
+        self.seats: dict[str, GroupMemberSeat] = {}
         self.electorate = Electorate(frozenset({FOUNDER}))
         self.founded = self.changed = Index(0)
         self.release = 0
@@ -82,15 +82,18 @@ class Census:
             self._steady = self.joined
         elif entry.kind == MEMBERSHIP_CHANGED and self.founded:
             self._elect(committed)
-        elif entry.kind in (codec.get_kind_name(GroupChanged), codec.get_kind_name(PolicyAdopted)):
+        elif entry.kind in (
+            codec.get_kind_name(ReplicaGroupChanged),
+            codec.get_kind_name(PolicyAdopted),
+        ):
             payload = codec.decode(entry)
             if isinstance(payload, PolicyAdopted):
                 self.owners = payload.policy.owners
-            elif isinstance(payload, GroupChanged) and payload.group == GROUP:
+            elif isinstance(payload, ReplicaGroupChanged) and payload.group == GROUP:
                 self.founded = self.founded or entry.index
                 self._change(payload)
 
-    def _change(self, change: GroupChanged) -> None:
+    def _change(self, change: ReplicaGroupChanged) -> None:
         for seat in change.added:
             taken = any(seat.name == one.name for one in self.seats.values())
             if not taken and seat.serial not in self.removed:

@@ -80,7 +80,9 @@ class Connections:
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._lost.append(handler)
 
-    def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
+    def update_connections_and_revocations(
+        self, addresses: Mapping[str, str], revoked: Collection[str]
+    ) -> None:
         self._addresses, self._revoked = addresses, revoked
         self.on_expect(addresses.values())
         for other in [one for one in self._routes.values() if one.me.serial in revoked]:

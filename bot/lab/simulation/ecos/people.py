@@ -15,7 +15,7 @@ from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.ecos.github import APP_ID, SECRET, GitHub, public_key
 from bot.lab.simulation.timeline import SECOND, Micros, Timeline
 from bot.record.policy import Policy
-from bot.text.section import copy_sections
+from bot.text.section import copy_sections_to_other_body
 from bot.vocabulary import CommentId, IssueId, IssueRef, RepoName
 
 _ECOSYSTEM = Path(__file__).with_name("ecosystem.yml")
@@ -154,7 +154,7 @@ class People:
         item, issue = dice.choice(sorted(store.issues.items(), key=itemgetter(0)))
         name = RepoName("gerivdb", store.repositories[item.repo].name)
         human = f"{dice.choice(_BODIES)}\n\n{dice.between(1, 10**6)}"
-        body = human if dice.chance(0.2) else copy_sections(issue.body or "", human)
+        body = human if dice.chance(0.2) else copy_sections_to_other_body(issue.body or "", human)
         edit = acts.EditIssue(who, name, item.number, body=body)
         self._timeline.after(dice.between(0, _WRITING), self._submit, item, edit, human)
 

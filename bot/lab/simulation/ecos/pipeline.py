@@ -13,7 +13,7 @@ from typing import Any
 
 from bot.cluster.group.changes import GroupAdmin
 from bot.cluster.group.member import GroupMember, require_agreed_version
-from bot.cluster.group.roster import GROUP_ENTRY_KEY, Roster
+from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
 from bot.cluster.raft.engine import MemberBootstrap
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.crews.matching import match_by_similar_words
@@ -42,10 +42,10 @@ from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.world import World
 from bot.log.port import Fence, Receipt
 from bot.messaging.peers import MemberIdentity
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.codec import get_kind_name
-from bot.record.draft import DraftEngine, ModelUsage
+from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import Attempting, Decided, Payload, make_webhook_cause
 from bot.record.policy import Policy
@@ -85,7 +85,7 @@ class Crew:
             await self._work()
             stepped(Step(name, f"{name} has looked at it.", _SPENT))
         await self._work()
-        return Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
+        return Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
 
     async def close(self) -> None:
         """There is nothing to close."""
@@ -107,7 +107,7 @@ class SharedParts:
 
     world: World
     github: GitHub
-    limits: Limits
+    limits: ReplicaLimits
     watch: Watch
     census: Census
 
@@ -181,7 +181,7 @@ class Pipeline(EngineProcess):
         self, host: Host[Program], shared: SharedParts, me: MemberIdentity, setup: Setup
     ) -> None:
         self.release = setup.release
-        roster, version = Roster(GROUP, host.disk), version_of(self.release)
+        roster, version = MemberRoster(GROUP, host.disk), version_of(self.release)
         require_agreed_version(version, roster)
         membership = MemberBootstrap.from_replica_ids(
             me.replica, to_replica_id(FOUNDER), shared.census.founded

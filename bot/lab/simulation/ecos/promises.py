@@ -17,7 +17,7 @@ from bot.lab.simulation.ecos.watch import Watch
 from bot.lab.simulation.verdict import Violation
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record import codec
-from bot.record.action import Reply, Restore, Withdraw, make_action_id
+from bot.record.action import Reply, Restore, WithdrawOwnComment, make_action_id
 from bot.record.entry import CommittedEntry
 from bot.record.payload import Attempting, Decided, Done, Payload, Received, make_webhook_cause
 from bot.record.text import TextLookup
@@ -70,7 +70,7 @@ def _shown_once(
         action.comment
         for decided in decisions
         for action in decided.actions
-        if isinstance(action, Withdraw)
+        if isinstance(action, WithdrawOwnComment)
     }
     receipts = [one for one in payloads if isinstance(one, Done)]
     # a reply to a mistake that was corrected in time ends without a comment

@@ -29,9 +29,9 @@ from bot.lab.simulation.options import Options
 from bot.lab.simulation.run import Simulation
 from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.verdict import Violation
-from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record import codec
-from bot.record.payload import Reconciled, make_webhook_cause
+from bot.record.payload import WebhookDeliveriesReconciled, make_webhook_cause
 from bot.record.policy import Policy
 from bot.text.section import find_section
 from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
@@ -41,7 +41,7 @@ from bot.webhooks.translate.table import has_translator
 _DONE = (202, 204)
 _ACTS = 14
 _SOON = Duration(3_000)
-LIMITS = Limits(
+LIMITS = ReplicaLimits(
     reconcile=Duration(20_000),
     grace=Duration(12_000),
     roll_up_gap=Duration(5_000),
@@ -54,7 +54,7 @@ _LATE_LISTING = Duration(60_000)
 _HEALING: Micros = 300 * SECOND
 _OWED: Micros = 3_600 * SECOND
 """Virtual time. It is long, since GitHub may have asked for a long pause."""
-_PROBE = codec.encode(Reconciled(Instant(0)), "probe")
+_PROBE = codec.encode_as_proposal(WebhookDeliveriesReconciled(Instant(0)), "probe")
 """It has no effect: deliveries were checked up to time 0."""
 
 

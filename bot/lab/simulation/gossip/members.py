@@ -1,10 +1,10 @@
-"""Processes that run ``Gossip``, with the checks that hold at every moment."""
+"""Processes that run ``GossipDriver``, with the checks that hold at every moment."""
 
 import asyncio
 from collections.abc import Coroutine, Mapping, Sequence
 from typing import Any
 
-from bot.cluster.gossip import GOSSIP_TOPIC, TICK_SECONDS, Gossip, decode
+from bot.cluster.gossip import GOSSIP_TOPIC, TICK_SECONDS, GossipDriver, decode
 from bot.consensus.gossip.messages import MAX_GOSSIP_MESSAGE_BYTES, StreamId
 from bot.consensus.gossip.peer_state import SUSPICION_TIMEOUT_MS
 from bot.consensus.gossip.port import Health
@@ -84,9 +84,11 @@ class Gossiper(Program):
         self.events = virtual_loop(ProcessTime(self, world.timeline))
         me = MemberIdentity(f"{host.name}", f"{host.name}", group.disks[host.name])
         self.peers = Connections(me, self, self.events, world)
-        self.peers.set_expected_members({name: name for name in group.names}, ())
+        self.peers.update_connections_and_revocations({name: name for name in group.names}, ())
         seed = host.dice.bits()
-        self.gossip = Gossip(self.peers, self.store, lambda: group.names, self._notified, seed)
+        self.gossip = GossipDriver(
+            self.peers, self.store, lambda: group.names, self._notified, seed
+        )
         self._tasks: set[asyncio.Task[None]] = set()
         self.start(self.gossip.run())
         self.start(self._watch())

@@ -15,7 +15,7 @@ from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown
 from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
-from bot.record.payload import Erased
+from bot.record.payload import TextsErased
 from bot.record.text import Text, make_salted_text
 from bot.vocabulary import Term
 
@@ -104,7 +104,7 @@ class Clients:
         dice, setup = self._dice, self._setup
         if self._erasable and dice.chance(0.15):
             text = self._erasable.pop(dice.between(0, len(self._erasable) - 1))
-            return [codec.encode(Erased((text.id,), "asked"), f"erase {text.id}")]
+            return [codec.encode_as_proposal(TextsErased((text.id,), "asked"), f"erase {text.id}")]
         name = DISPUTED if dice.chance(setup.disputed) else "note"
         name = FALSE if dice.chance(setup.false) else name
         term = dice.choice(self._terms[-2:]) if process.node == EXECUTOR and self._terms else None

@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.state.feature_tables.branches import BRANCHES
 from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
@@ -42,7 +42,7 @@ def act_with_reversed_webhooks(shift: RepairHarness, *steps: acts.Act, pause: in
 
 
 def build_polling_harness() -> RepairHarness:
-    shift = PolledShift(course=SimulationSettings(limits=Limits(polling=PollingSettings())))
+    shift = PolledShift(course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings())))
     shift.deliver()
     return shift
 

@@ -9,7 +9,7 @@ from bot.errors import UserMistake
 from bot.features.claims.tools.arguments import Context, Done, Inbox
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.harness import PolledShift
@@ -24,7 +24,9 @@ def shift(request: pytest.FixtureRequest) -> RepairHarness:
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
     shift = PolledShift(
-        course=SimulationSettings(limits=Limits(polling=PollingSettings()), token=request.param),
+        course=SimulationSettings(
+            limits=ReplicaLimits(polling=PollingSettings()), token=request.param
+        ),
         store=store,
     )
     shift.deliver()

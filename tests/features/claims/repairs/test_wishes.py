@@ -2,11 +2,11 @@
 
 import pytest
 
-from bot.commands.command import Mistake
+from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_commands
 from bot.features.claims.tools.arguments import Context
 from bot.lab.sandbox import acts
-from bot.text.relations import build_grammar
+from bot.text.relations import build_grammar_settings
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 WISH = "round half to even, as in #3"
@@ -43,7 +43,9 @@ def read_reviews(shift):
 def test_repair_command_parses_only_a_leading_reference_as_target_and_the_rest_as_text(
     line, number, wish
 ):
-    (placed,) = parse_commands(f"Thanks.\n/ecos {line}\nBye", build_grammar(aliases=("WAZAA",)))
+    (placed,) = parse_commands(
+        f"Thanks.\n/ecos {line}\nBye", build_grammar_settings(aliases=("WAZAA",))
+    )
     command = placed.command
     assert (command.target and command.target.number) == number
     assert (command.wish and command.wish.words) == wish
@@ -51,8 +53,8 @@ def test_repair_command_parses_only_a_leading_reference_as_target_and_the_rest_a
 
 @pytest.mark.parametrize(("words", "meant"), [("30", "#30"), ("WAZAA 30", "WAZAA#30")])
 def test_repair_command_with_a_bare_number_suggests_the_issue_reference(words, meant):
-    (placed,) = parse_commands(f"/ecos repair {words}", build_grammar(aliases=("WAZAA",)))
-    assert isinstance(placed.command, Mistake)
+    (placed,) = parse_commands(f"/ecos repair {words}", build_grammar_settings(aliases=("WAZAA",)))
+    assert isinstance(placed.command, CommandMistake)
     assert placed.command.suggestion == meant
 
 

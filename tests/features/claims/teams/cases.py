@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from bot.features.claims.teams.model import Task, Worker
+from bot.features.claims.teams.model import AssignableTask, AssignableWorker
 
 SEEDS = [
     pytest.param(range(60), id="few"),
@@ -15,13 +15,13 @@ SEEDS = [
 
 def generate_case(
     rng: Random, worker_count: int, task_count: int
-) -> tuple[list[Worker], list[Task]]:
+) -> tuple[list[AssignableWorker], list[AssignableTask]]:
     """Return random workers and tasks, drawn from few values so that ties are common."""
     names = [f"w{n}" for n in range(worker_count)]
     skills = "abcde"[: rng.randint(2, 5)]
     levels = rng.choice([(1.0,), (0.0, 0.5, 1.0), (0.001, 0.002, 0.999, 1.0)])
     return [
-        Worker(
+        AssignableWorker(
             name,
             {skill: rng.choice(levels) for skill in rng.sample(skills, rng.randint(0, 2))},
             rng.choice([0, 1, 1, 2, 2, 9]),
@@ -30,7 +30,7 @@ def generate_case(
         )
         for name in names
     ], [
-        Task(
+        AssignableTask(
             f"t{n}",
             rng.choice("PQRS"),
             frozenset(rng.sample(skills, rng.randint(0, 2))),
@@ -42,7 +42,7 @@ def generate_case(
     ]
 
 
-def compute_fit(worker: Worker, task: Task) -> int:
+def compute_fit(worker: AssignableWorker, task: AssignableTask) -> int:
     """Return how well the worker's skills match the task, from 0 to 1000.
 
     The fit is 0 if the worker is barred from the task or has no access to its repository.

@@ -15,14 +15,20 @@ import uvloop
 
 from bot.crews.settings import CrewSettings
 from bot.features.claims.teams.assignment import AssignmentProblem
-from bot.features.claims.teams.model import Algorithm, Assignment, Task, UnassignedReason, Worker
+from bot.features.claims.teams.model import (
+    AssignableTask,
+    AssignableWorker,
+    AssignmentAlgorithm,
+    AssignmentResult,
+    UnassignedReason,
+)
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.solver_process import SolverProcess
 from tests.crews.conftest import python as python
 from tests.features.claims.teams.cases import SEEDS, compute_fit, generate_case
 
-Assign = Callable[[list[Worker], list[Task]], Assignment]
-ONE = [Worker("ada")], [Task("t", "P")]
+Assign = Callable[[list[AssignableWorker], list[AssignableTask]], AssignmentResult]
+ONE = [AssignableWorker("ada")], [AssignableTask("t", "P")]
 
 
 @contextmanager
@@ -31,7 +37,7 @@ def solving(python: Path, deadline: float = 600) -> Iterator[Assign]:
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         try:
             yield lambda *given: runner.run(
-                planner.assign_tasks(given[0], given[1], Algorithm.HUNGARIAN)
+                planner.assign_tasks(given[0], given[1], AssignmentAlgorithm.HUNGARIAN)
             )
         finally:
             runner.run(planner.close())
@@ -43,15 +49,19 @@ def hungarian(python: Path) -> Iterator[Assign]:
         yield assign
 
 
-def greedy(workers: list[Worker], tasks: list[Task]) -> Assignment:
+def greedy(workers: list[AssignableWorker], tasks: list[AssignableTask]) -> AssignmentResult:
     return AssignmentProblem(workers, tasks).solve_greedily()
 
 
-def pairs(result: Assignment) -> dict[str, str]:
+def pairs(result: AssignmentResult) -> dict[str, str]:
     return {match.task: match.worker for match in result.matches}
 
 
-def merit(workers: list[Worker], tasks: list[Task], to: Sequence[Worker | None]) -> tuple[int, ...]:
+def merit(
+    workers: list[AssignableWorker],
+    tasks: list[AssignableTask],
+    to: Sequence[AssignableWorker | None],
+) -> tuple[int, ...]:
     """Empty if the assignment is not allowed."""
     made = [(worker, task) for worker, task in zip(to, tasks, strict=True) if worker]
     taken = Counter(worker.name for worker, _ in made)
@@ -92,21 +102,29 @@ def test_solver_assignment_matches_brute_force_and_greedy_assignment_is_valid(
 
 
 def test_assignment_ties_keep_existing_offers_and_balance_the_load(hungarian: Assign) -> None:
-    two = [Task("new", "P"), Task("old", "P", rank=1, offered="ada")]
-    roomy = [Worker("ada", capacity=9, load=2), Worker("bo", capacity=10**30)]
+    two = [AssignableTask("new", "P"), AssignableTask("old", "P", rank=1, offered="ada")]
+    roomy = [AssignableWorker("ada", capacity=9, load=2), AssignableWorker("bo", capacity=10**30)]
     for assign in (hungarian, greedy):
-        assert pairs(assign([Worker("ada"), Worker("bo", load=5)], two))["old"] == "ada"
-        assert pairs(assign([Worker("ada")], two)) == {"new": "ada"}
-        spread = pairs(assign(roomy, [Task(name, "P") for name in "uvwxyz"]))
+        assert (
+            pairs(assign([AssignableWorker("ada"), AssignableWorker("bo", load=5)], two))["old"]
+            == "ada"
+        )
+        assert pairs(assign([AssignableWorker("ada")], two)) == {"new": "ada"}
+        spread = pairs(assign(roomy, [AssignableTask(name, "P") for name in "uvwxyz"]))
         assert Counter(spread.values()) == {"ada": 2, "bo": 4}
 
 
 def test_solver_assigns_tasks_that_the_greedy_algorithm_leaves_unassigned(
     hungarian: Assign,
 ) -> None:
-    workers = [Worker("ada", {"a": 1, "b": 1}, 20), Worker("bo", {"a": 0.5}, 99)]
-    workers += [Worker(f"idle{n}") for n in range(20)]
-    tasks = [Task(f"{skill}{n}", "P", frozenset(skill)) for skill in "ab" for n in range(20)]
+    workers = [
+        AssignableWorker("ada", {"a": 1, "b": 1}, 20),
+        AssignableWorker("bo", {"a": 0.5}, 99),
+    ]
+    workers += [AssignableWorker(f"idle{n}") for n in range(20)]
+    tasks = [
+        AssignableTask(f"{skill}{n}", "P", frozenset(skill)) for skill in "ab" for n in range(20)
+    ]
 
     assert Counter(pairs(greedy(workers, tasks)).values()) == {"ada": 20}
     assert Counter(pairs(hungarian(workers, tasks)).values()) == {"ada": 20, "bo": 20}
@@ -114,13 +132,13 @@ def test_solver_assigns_tasks_that_the_greedy_algorithm_leaves_unassigned(
 
 def test_each_unassigned_task_reports_its_reason(hungarian: Assign) -> None:
     tasks = [
-        Task("no-access", "Q"),
-        Task("no-skill", "P", frozenset("a")),
-        Task("barred", "P", barred=frozenset({"ada"})),
-        Task("no-capacity", "P"),
+        AssignableTask("no-access", "Q"),
+        AssignableTask("no-skill", "P", frozenset("a")),
+        AssignableTask("barred", "P", barred=frozenset({"ada"})),
+        AssignableTask("no-capacity", "P"),
     ]
 
-    result = hungarian([Worker("ada", {"a": 0}, 0, frozenset("P"))], tasks)
+    result = hungarian([AssignableWorker("ada", {"a": 0}, 0, frozenset("P"))], tasks)
 
     assert [unassigned.reason for unassigned in result.unassigned] == sorted(
         task.name for task in tasks
@@ -128,7 +146,7 @@ def test_each_unassigned_task_reports_its_reason(hungarian: Assign) -> None:
     assert {unassigned.reason for unassigned in hungarian([], tasks).unassigned} == {
         UnassignedReason.NO_WORKERS
     }
-    assert hungarian([], []) == Assignment((), (), Algorithm.HUNGARIAN)
+    assert hungarian([], []) == AssignmentResult((), (), AssignmentAlgorithm.HUNGARIAN)
 
 
 def interpreter(folder: Path, script: str) -> Path:
@@ -158,7 +176,7 @@ def test_assignment_falls_back_to_greedy_when_the_solver_fails(
         result = assign(*ONE)
         assert assign(*ONE) == result
 
-    assert (result.algorithm, pairs(result)) == (Algorithm.GREEDY, {"t": "ada"})
+    assert (result.algorithm, pairs(result)) == (AssignmentAlgorithm.GREEDY, {"t": "ada"})
     assert said in str(result.trouble)
 
 

@@ -10,14 +10,23 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.teams import formation
 from bot.features.claims.teams.formation import form_team
-from bot.features.claims.teams.model import Mix, Task, Team, TeamCriteria, Weights, Worker
+from bot.features.claims.teams.model import (
+    AssignableTask,
+    AssignableWorker,
+    Team,
+    TeamCriteria,
+    TeamGoal,
+    TeamScoreWeights,
+)
 from tests.features.claims.teams.cases import SEEDS, compute_fit, generate_case
 
 LINKS = {("P", "Q"): 1, ("R", "Q"): 2}
 COSTS = {"PQ": 1 / 2, "QR": 2 / 3, "PR": 3 / 4, "PP": 0, "QQ": 0, "RR": 0, "SS": 0}
 
 
-def terms(team: tuple[Worker, ...], tasks: list[Task]) -> tuple[int, float, float, float]:
+def terms(
+    team: tuple[AssignableWorker, ...], tasks: list[AssignableTask]
+) -> tuple[int, float, float, float]:
     own = [[task for task in tasks if compute_fit(worker, task)] for worker in team]
     mass = {skill: 0.0 for task in tasks for skill in task.skills}
     for worker, its in zip(team, own, strict=True):
@@ -38,7 +47,7 @@ def terms(team: tuple[Worker, ...], tasks: list[Task]) -> tuple[int, float, floa
 
 
 def brute_force(
-    workers: list[Worker], tasks: list[Task], wanted: TeamCriteria
+    workers: list[AssignableWorker], tasks: list[AssignableTask], wanted: TeamCriteria
 ) -> tuple[tuple[str, ...], tuple[float, ...]]:
     able = [
         worker
@@ -63,9 +72,11 @@ def test_team_search_matches_brute_force_and_its_bounds_hold(
     for seed in seeds:
         dice = Random(seed)
         workers, tasks = generate_case(dice, dice.randint(3, 8), dice.randint(2, 8))
-        weights = dice.choice([Weights(), Weights(*(dice.randrange(4) / 4 for _ in range(4)))])
+        weights = dice.choice(
+            [TeamScoreWeights(), TeamScoreWeights(*(dice.randrange(4) / 4 for _ in range(4)))]
+        )
         wanted = TeamCriteria(
-            dice.choice(list(Mix)), dice.choice([None, dice.randint(1, 4)]), weights
+            dice.choice(list(TeamGoal)), dice.choice([None, dice.randint(1, 4)]), weights
         )
         members, figures = brute_force(workers, tasks, wanted)
         monkeypatch.setattr(
@@ -88,8 +99,12 @@ def test_team_search_matches_brute_force_and_its_bounds_hold(
 
 
 def test_optimal_team_omits_redundant_workers_and_reports_skill_coverage() -> None:
-    workers = [Worker("ada", {"a": 1}), Worker("bo", {"b": 0.9}), Worker("cy", {"b": 0.8})]
-    tasks = [Task(skill, "P", frozenset(skill)) for skill in "abc"]
+    workers = [
+        AssignableWorker("ada", {"a": 1}),
+        AssignableWorker("bo", {"b": 0.9}),
+        AssignableWorker("cy", {"b": 0.8}),
+    ]
+    tasks = [AssignableTask(skill, "P", frozenset(skill)) for skill in "abc"]
 
     solo_team = form_team(workers, tasks, {}, TeamCriteria(size=1))
 
@@ -114,15 +129,15 @@ def test_largest_roster_gets_an_approximate_team_and_an_upper_bound() -> None:
 @pytest.mark.parametrize(
     ("workers", "wanted", "said"),
     [
-        ([Worker(str(n)) for n in range(201)], TeamCriteria(), "at most 200"),
-        ([Worker("ada")] * 2, TeamCriteria(), "called ada"),
-        ([Worker("ada", {"a": math.nan})], TeamCriteria(), "levels from 0 to 1"),
+        ([AssignableWorker(str(n)) for n in range(201)], TeamCriteria(), "at most 200"),
+        ([AssignableWorker("ada")] * 2, TeamCriteria(), "called ada"),
+        ([AssignableWorker("ada", {"a": math.nan})], TeamCriteria(), "levels from 0 to 1"),
         ([], TeamCriteria(size=0), "size of 1 or more"),
-        ([], TeamCriteria(weights=Weights(fit=-1)), "weights from 0"),
+        ([], TeamCriteria(weights=TeamScoreWeights(fit=-1)), "weights from 0"),
     ],
 )
 def test_team_formation_rejects_invalid_input(
-    workers: list[Worker], wanted: TeamCriteria, said: str
+    workers: list[AssignableWorker], wanted: TeamCriteria, said: str
 ) -> None:
     with pytest.raises(UserMistake, match=said):
         form_team(workers, [], {}, wanted)

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.drafts.research.matcher import ReferenceVerdict, match_closest_paper
-from bot.features.drafts.research.references import Reference, find_references
+from bot.features.drafts.research.references import PaperReference, find_references
 from bot.orchestrator.runtime.paper_library import Paper
 from tests.features.drafts.research.harness import CITING
 from tests.features.drafts.research.judge import (
@@ -49,7 +49,9 @@ def test_lines_that_cite_no_paper_yield_no_references(text: str) -> None:
     ],
 )
 def test_common_citation_styles_parse_to_the_same_reference(line: str) -> None:
-    assert find_references(f"Sources:\n{line}") == [Reference("Fast Paxos", ("Lamport",), 2006)]
+    assert find_references(f"Sources:\n{line}") == [
+        PaperReference("Fast Paxos", ("Lamport",), 2006)
+    ]
 
 
 @pytest.mark.long
@@ -64,7 +66,7 @@ def test_title_matching_gives_the_labelled_verdict_for_each_reference() -> None:
 def test_paper_without_authors_does_not_match_a_reference_by_title_alone() -> None:
     chapter = Paper("10.5555/1", "Consensus")
     assert (
-        match_closest_paper(Reference("Consensus", ("Doe",)), [chapter]).verdict
+        match_closest_paper(PaperReference("Consensus", ("Doe",)), [chapter]).verdict
         is ReferenceVerdict.NOT_FOUND
     )
 
@@ -91,17 +93,17 @@ async def test_real_clients_reach_the_expected_accuracy_on_labelled_references()
     ],
 )
 def test_doi_is_extracted_without_url_suffixes_or_surrounding_text(line: str) -> None:
-    assert find_references(f"## References\n{line}") == [Reference(id="10.1101/20.03")]
+    assert find_references(f"## References\n{line}") == [PaperReference(id="10.1101/20.03")]
 
 
 def test_citation_with_arxiv_id_and_doi_yields_two_references_with_the_title() -> None:
     assert find_references("Lee et al. (2019). Invented. arXiv:1706.03762, doi:10.5555/1") == [
-        Reference("Invented", ("Lee",), None, "1706.03762"),
-        Reference("Invented", ("Lee",), 2019, "10.5555/1"),
+        PaperReference("Invented", ("Lee",), None, "1706.03762"),
+        PaperReference("Invented", ("Lee",), 2019, "10.5555/1"),
     ]
 
 
 @pytest.mark.parametrize("heading", ["## Papers", "Papers\n---", "Papers\n==="])
 def test_months_and_journal_names_are_not_parsed_as_authors(heading: str) -> None:
     text = f'{heading}\n- Meeting notes, March 2024\n- "Deep learning", Nature, 2015\n---'
-    assert find_references(text) == [Reference("Deep learning", (), 2015)]
+    assert find_references(text) == [PaperReference("Deep learning", (), 2015)]

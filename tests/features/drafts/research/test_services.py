@@ -20,7 +20,7 @@ from bot.features.drafts.research import shell
 from bot.features.drafts.research.bibliography import build_bibliography
 from bot.features.drafts.research.matcher import ReferenceVerdict
 from bot.features.drafts.research.paper_search import PaperSearch
-from bot.features.drafts.research.references import Reference
+from bot.features.drafts.research.references import PaperReference
 from bot.lab.sandbox.papers import arxiv
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.wire import Response
@@ -75,7 +75,7 @@ async def test_unavailable_paper_service_yields_not_checked_instead_of_not_found
         harness.stand_ins.faults[service] = repeat(fault)
         survey = PaperSearch(harness.library.ask)
         id_ = "2301.99999" if service == "arxiv" else "10.5555/1"
-        for reference in (Reference("Unheard of"), Reference(id=id_)):
+        for reference in (PaperReference("Unheard of"), PaperReference(id=id_)):
             assert (await survey.check_reference(reference)).verdict is ReferenceVerdict.NOT_CHECKED
         tries = sum(service in request.path for request, *_ in harness.stand_ins.seen)
         assert tries == (1 if "retry-after" in fault.headers else shell.MAX_ATTEMPTS)
@@ -139,14 +139,14 @@ async def test_doi_from_an_agency_other_than_crossref_is_reported_as_registered(
         absent, busy = Response(404, {}, b"Resource not found."), Response(503, {}, b"")
         harness.stand_ins.faults["crossref"] = chain([absent], repeat(busy))
         checked = await PaperSearch(harness.library.ask).check_reference(
-            Reference(id="10.5281/zenodo.3")
+            PaperReference(id="10.5281/zenodo.3")
         )
         assert checked.verdict is ReferenceVerdict.NOT_CHECKED
 
 
 async def test_known_title_with_a_wrong_doi_is_reported_as_an_id_mismatch() -> None:
     async with serve_fake_paper_services() as harness:
-        reference = Reference("The Part-Time Parliament", id="10.5555/1")
+        reference = PaperReference("The Part-Time Parliament", id="10.5555/1")
         assert (await PaperSearch(harness.library.ask).check_reference(reference)).differs == (
             "id",
         )
