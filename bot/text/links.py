@@ -30,7 +30,7 @@ from bot.text.sentences.groups import (
 )
 from bot.text.sentences.list_labels import ListLabelMeaning, ListLabelTracker
 from bot.text.sentences.lookalikes import ReferenceLikeness
-from bot.text.sentences.stacks import find_dependencies_in_pull_stacks
+from bot.text.sentences.stacked_pulls import find_dependencies_in_pull_stacks
 from bot.text.sentences.statements import (
     ItemGroupRelation,
     follows_empty_checkbox,

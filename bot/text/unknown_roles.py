@@ -3,9 +3,9 @@
 import re
 
 from bot.text.markdown.document import VisibleLine
+from bot.text.mention_roles import MENTION_SEPARATOR, MentionRole, classify_mention_role
 from bot.text.mentions import find_line_mentions
 from bot.text.relations import GrammarSettings
-from bot.text.roles import MENTION_SEPARATOR, MentionRole, classify_mention_role
 from bot.text.sentences.lookalikes import ReferenceLookalike, merge_mentions_with_lookalikes
 
 _NAME_BEFORE_NUMBER = re.compile(r"\w#[0-9]")

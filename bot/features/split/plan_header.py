@@ -10,7 +10,7 @@ from bot.text.order.ids import expand_abbreviated_id_lists
 from bot.text.outline import read_outline_entries
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.places import (
+from bot.text.plan.line_hierarchy import (
     LineWithAncestors,
     build_line_hierarchy,
     list_lines_except_front_matter_and_html,

@@ -15,8 +15,8 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.order.dependency_phrases import AFTER_PHRASE
 from bot.text.order.prerequisites import TaskPrerequisites, read_prerequisites
+from bot.text.plan.line_hierarchy import LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME, STEP_NAME, TASK_TAG, read_task_number
-from bot.text.plan.places import LineWithAncestors
 from bot.text.plan.steps import STATUS_MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import GrammarSettings, normalize_words, strip_accents

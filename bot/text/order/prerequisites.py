@@ -18,8 +18,8 @@ from bot.text.order.dependency_cells import (
 from bot.text.order.dependency_phrases import find_dependencies_on_missing_tasks
 from bot.text.order.names import WORK_NAME, WorkNameIndex
 from bot.text.order.sections import LineOrCellPassage, SectionTree
+from bot.text.plan.line_hierarchy import LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME
-from bot.text.plan.places import LineWithAncestors
 from bot.text.relations import GrammarSettings, normalize_words
 
 _NO_DEPENDENCIES = re.compile(

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from bot.text.entries import OrderNode, PlanOutline, PrecedenceConstraint, WhereCountsAsWork
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.tasklists import find_code_fence_pairs
+from bot.text.mention_roles import MentionRole, find_mention_roles
 from bot.text.mentions import ItemMention, count_possible_mentions
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN, read_order_from_arrows
 from bot.text.order.dependency_cells import DependencyCellReader
@@ -20,7 +21,6 @@ from bot.text.order.names import OrderPair, WorkNameIndex
 from bot.text.order.sections import MAX_PASSAGE_CHARS, LineOrCellPassage, SectionTree
 from bot.text.order.sequences import SequentialOrderReader
 from bot.text.relations import GrammarSettings, strip_accents
-from bot.text.roles import MentionRole, find_mention_roles
 
 MAX_ORDER_NODES = 5_000
 """The maximum number of entries and items that a plan's order may name, counting each use. The rest is not read."""

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
-from bot.text.plan.places import CellWithHeader
+from bot.text.plan.line_hierarchy import CellWithHeader
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import normalize_words
 

@@ -14,8 +14,8 @@ from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.plain import to_plain_line
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
+from bot.text.plan.line_hierarchy import CellWithHeader, LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME, TASK_ID, TASK_TAG
-from bot.text.plan.places import CellWithHeader, LineWithAncestors
 from bot.text.plan.steps import STATUS_MARK
 from bot.text.plan.topics import is_acceptance_criteria_label
 

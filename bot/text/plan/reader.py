@@ -18,9 +18,20 @@ from bot.text.markdown.lists import (
 )
 from bot.text.markdown.reader import parse_markdown
 from bot.text.markdown.tasklists import blank_out_tasklist_fences
+from bot.text.mention_roles import (
+    MentionRole,
+    MentionWithRole,
+    find_either_or_dependencies,
+    find_mention_roles,
+    starts_with_relation_phrase,
+)
 from bot.text.mentions import ItemMention
 from bot.text.plain import to_plain_line
 from bot.text.plan.front_matter import read_front_matter
+from bot.text.plan.line_hierarchy import (
+    build_line_hierarchy,
+    list_lines_except_front_matter_and_html,
+)
 from bot.text.plan.nesting import (
     clear_mistaken_goal_flags,
     clear_mistaken_step_flags,
@@ -28,7 +39,6 @@ from bot.text.plan.nesting import (
     propagate_dependencies,
 )
 from bot.text.plan.numbering import TASK_ID, find_numbers_of_issue_numbered_headings
-from bot.text.plan.places import build_line_hierarchy, list_lines_except_front_matter_and_html
 from bot.text.plan.steps import DONE_STATUS, StepsAndCriteria, find_steps, is_single_task_file
 from bot.text.plan.table import has_status_owner_or_dependency_column, read_table_rows
 from bot.text.plan.topics import (
@@ -38,13 +48,6 @@ from bot.text.plan.topics import (
     is_acceptance_criteria_label,
 )
 from bot.text.relations import GrammarSettings
-from bot.text.roles import (
-    MentionRole,
-    MentionWithRole,
-    find_either_or_dependencies,
-    find_mention_roles,
-    starts_with_relation_phrase,
-)
 from bot.text.sentences.list_labels import drop_prose_between_blocker_label_and_list
 from bot.text.sentences.tables import group_cells_into_tables
 from bot.text.unknown_roles import find_roles_of_unresolved_references

@@ -13,8 +13,8 @@ from bot.text.headings import MAX_LABEL_CHARS, HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
+from bot.text.plan.line_hierarchy import LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME
-from bot.text.plan.places import LineWithAncestors
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import normalize_words
 

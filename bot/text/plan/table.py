@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
+from bot.text.mention_roles import MentionRole, MentionWithRole, find_mention_roles, is_joined_by_or
 from bot.text.mentions import ItemMention
 from bot.text.relations import GrammarSettings, normalize_words
-from bot.text.roles import MentionRole, MentionWithRole, find_mention_roles, is_joined_by_or
 from bot.text.sentences.tables import find_column_index
 from bot.text.unknown_roles import find_roles_of_unresolved_references
 

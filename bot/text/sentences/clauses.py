@@ -19,7 +19,7 @@ from bot.text.phrases import (
     RELATION_LABELS,
 )
 from bot.text.relations import DirectedRelation, GrammarSettings
-from bot.text.sentences import constructions
+from bot.text.sentences import sentence_patterns
 from bot.text.sentences.parents import parse_parent_or_child_relation
 from bot.text.sentences.relation_phrases import (
     RelationPhraseMatch,
@@ -182,14 +182,14 @@ def _find_sentence_relation(
         if sentence.naming in _WHOLE_ITEM_NAMINGS
         else None
     )
-    if kinship is not None and not constructions.says_relation_ended(rest):
+    if kinship is not None and not sentence_patterns.says_relation_ended(rest):
         return StatedRelation(kinship, words[0].begin)
     phrase = find_phrase_before_items(before, grammar)
     may_be_construction = sentence.naming not in _NON_ITEM_NAMINGS or not (
         ORDERING_WORDS.isdisjoint(before) and ORDERING_WORDS.isdisjoint(rest)
     )
     if may_be_construction and (phrase is None or not phrase.direct):
-        meaning = constructions.match_relation_sentence_pattern(before, rest)
+        meaning = sentence_patterns.match_relation_sentence_pattern(before, rest)
         if meaning is not None and (meaning.sure or phrase is None):
             is_certain = meaning.sure and sentence.naming is not ReferenceStyle.ADDRESS
             return StatedRelation(meaning.word, words[-1].begin, is_certain)
@@ -216,7 +216,7 @@ def _is_phrase_current_and_about_own_item(
     before = sentence.before
     rest = sentence.rest
     clause = extract_last_clause(before[: phrase.begin])
-    is_about_another_item = constructions.describes_previous_item(
+    is_about_another_item = sentence_patterns.describes_previous_item(
         before[: phrase.begin - len(clause)], clause
     )
     if (
@@ -236,7 +236,7 @@ def _is_phrase_current_and_about_own_item(
     if (
         (is_about_another_item and not follows_object)
         or _is_negated_past_or_unsure(clause)
-        or constructions.says_relation_ended(rest)
+        or sentence_patterns.says_relation_ended(rest)
     ):
         return False
     if before[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
@@ -388,7 +388,7 @@ def _find_indices_of_quoted_words(spellings: Sequence[str]) -> set[int]:
 def _closes_as_duplicate(words: Sequence[Token], spellings: Sequence[str]) -> bool:
     """Return whether a line closes its own item as a duplicate, as in ``It is the same crash as #3, closing here``."""
     if (
-        not constructions.has_word_that_announces_closing(spellings)
+        not sentence_patterns.has_word_that_announces_closing(spellings)
         or spellings.count(ITEM) != 1
         or "?" in spellings
     ):
@@ -398,7 +398,7 @@ def _closes_as_duplicate(words: Sequence[Token], spellings: Sequence[str]) -> bo
         first -= 1
     while last < len(words) and not _is_sentence_end(words, last):
         last += 1
-    return constructions.claims_to_be_duplicate(
+    return sentence_patterns.claims_to_be_duplicate(
         spellings[first:last]
     ) and not _is_negated_past_or_unsure(spellings[first:last])
 

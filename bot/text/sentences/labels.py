@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_CONTAINS, RELATION_LABELS, RELATION_PHRASES
 from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
-from bot.text.sentences import constructions
+from bot.text.sentences import sentence_patterns
 from bot.text.sentences.subjects import has_own_item_as_subject
 from bot.text.sentences.tokens import ITEM, NEW_LINE, Token
 from bot.text.sentences.word_lists import (
@@ -52,7 +52,7 @@ def parse_relation_from_label_words(
         plain = plain[: plain.index("(")]
     if plain[:1] == ["blocked"] and not ITEM_KINDS.isdisjoint(plain[1:2]):
         return None  # "Blocked issues" may wait for this one
-    word = constructions.match_relation_in_list_introduction(plain)
+    word = sentence_patterns.match_relation_in_list_introduction(plain)
     while word is None and plain:
         word = _match_relation_phrase_at_end(plain, grammar)
         last = plain.pop()

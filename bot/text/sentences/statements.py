@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
+from bot.text.mention_roles import MentionRole, classify_mention_role
 from bot.text.phrases import (
     MEANS_BLOCKS,
     MEANS_CLOSES,
@@ -15,7 +16,6 @@ from bot.text.phrases import (
     MEANS_PART_OF,
 )
 from bot.text.relations import GrammarSettings
-from bot.text.roles import MentionRole, classify_mention_role
 from bot.text.sentences.clauses import StatedRelation, find_stated_relations
 from bot.text.sentences.groups import GroupMember, ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.list_labels import ListLabelMeaning

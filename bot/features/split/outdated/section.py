@@ -20,7 +20,10 @@ from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
 from bot.text.plan.details import TaskDetailsReader
-from bot.text.plan.places import build_line_hierarchy, list_lines_except_front_matter_and_html
+from bot.text.plan.line_hierarchy import (
+    build_line_hierarchy,
+    list_lines_except_front_matter_and_html,
+)
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueId

@@ -27,16 +27,16 @@ from bot.text.order.implied_order import find_enclosing_phase, infer_task_order
 from bot.text.outline import read_outline, read_outline_entries
 from bot.text.plan.columns import choose_title_cells
 from bot.text.plan.details import SourceExcerpt, TaskDetailsReader
+from bot.text.plan.line_hierarchy import (
+    LineWithAncestors,
+    build_line_hierarchy,
+    list_lines_except_front_matter_and_html,
+)
 from bot.text.plan.numbering import (
     STEP_NAME,
     TASK_ID,
     TASK_TAG,
     find_numbers_of_issue_numbered_headings,
-)
-from bot.text.plan.places import (
-    LineWithAncestors,
-    build_line_hierarchy,
-    list_lines_except_front_matter_and_html,
 )
 from bot.text.plan.steps import is_cancelled_work_row, is_manual_task, is_postponed
 from bot.text.relations import build_grammar_settings
