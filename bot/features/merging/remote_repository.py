@@ -134,10 +134,13 @@ class RemoteRepository:
             return False
         return (await self._fetch_permission(person)).is_at_least(Permission.WRITE)
 
-    async def find_push_refusal(self, person: Actor, branch: str) -> MergeStage | None:
+    async def find_push_refusal(
+        self, person: Actor, branch: str, *, as_user: bool
+    ) -> MergeStage | None:
         """Return why ecos must not merge into ``branch`` for ``person``, or None if they could do so by hand.
 
         ecos checks this itself, since its own account may have a right to push that ``person`` lacks.
+        ``as_user`` says that ecos acts with a user's token.
         """
         if person == DASHBOARD_OPERATOR:
             return None
@@ -146,7 +149,13 @@ class RemoteRepository:
         refusal = await self._check_push_restrictions(person, branch)
         if refusal and (await self._fetch_permission(person)).is_at_least(Permission.ADMIN):
             return None
+        if refusal is MergeStage.PUSHERS_UNKNOWN and as_user and await self._owns_token(person):
+            return None  # GitHub applies its list to the merge itself.
         return refusal
+
+    async def _owns_token(self, person: Actor) -> bool:
+        outcome = await self.send(Call(self.installation, "GET", "/user"))
+        return reader.parse_answer(outcome, GitHubAccount, "the token's account").id == person.id
 
     async def _check_push_restrictions(self, person: Actor, branch: str) -> MergeStage | None:
         """Return a refusal unless ``branch`` is known to have no list of who may push, or one with ``person``.

@@ -78,7 +78,9 @@ async def judge_candidate(candidate: MergeCandidate, send: Send) -> MergeStage |
         return ending
     if not await remote.may_write(candidate.request.by):
         return MergeStage.NO_RIGHT
-    if refusal := await remote.find_push_refusal(candidate.request.by, pinned.base):
+    as_user = state.app is not None and state.app.as_user
+    refusal = await remote.find_push_refusal(candidate.request.by, pinned.base, as_user=as_user)
+    if refusal:
         return refusal
     if remote_pull.draft:
         # Whoever made it a draft again does not want it merged.

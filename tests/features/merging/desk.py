@@ -47,14 +47,20 @@ class MergeHarness(AgentHarness):
     """
 
     def __init__(
-        self, *, polls=False, draft=False, policy=MERGE_ENABLED_POLICY, store=None, seed=0, **more
+        self,
+        *,
+        polls=False,
+        token="ghp_anna",
+        draft=False,
+        policy=MERGE_ENABLED_POLICY,
+        store=None,
+        seed=0,
+        **more,
     ):
         self.polls = polls
         course = SimulationSettings(seed=seed)
         if polls:
-            course = replace(
-                course, limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
-            )
+            course = replace(course, limits=ReplicaLimits(polling=PollingSettings()), token=token)
         super().__init__(policy=policy, store=store or build_store(), course=course, **more)
         self.plan = self.open("anna", "WAZAA", "A plan")
         self.issues = []

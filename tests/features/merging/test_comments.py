@@ -6,12 +6,14 @@ import pytest
 
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.world import World
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.vocabulary import HOUR, Permission
+from bot.vocabulary import HOUR, Permission, RepoName
 from tests.features.merging.desk import (
     FIRST,
     MERGE_ENABLED_POLICY,
     PULLS,
+    REPOSITORIES,
     SECOND,
     THIRD,
     MergeHarness,
@@ -20,6 +22,7 @@ from tests.features.merging.desk import (
 from tests.features.merging.merging_harness import retarget
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, list_writers, run_together
+from tests.lab.sandbox.client import START
 from tests.replica.harness import parse_issue_name
 
 
@@ -152,6 +155,23 @@ def test_owner_token_merges_only_for_users_allowed_to_push_to_the_branch(pushers
     desk.settle()
 
     assert desk.list_merged() == merged
+
+
+def test_writer_merges_with_their_own_token_although_they_cannot_read_who_may_push():
+    store = build_store(pushers=(build_store().logins["tom"],))
+    world = World(store)
+    for name in REPOSITORIES:
+        role = acts.SetRole("anna", RepoName("gerivdb", name), "tom", Permission.WRITE)
+        world.act(role, START)
+    desk = MergeHarness(polls=True, token="ghp_tom", store=world.store)
+    desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
+    desk.settle()
+
+    desk.say("tom", THIRD, "/ecos merge")
+    desk.settle()
+    desk.settle()
+
+    assert desk.list_stages(THIRD) == ["merged"]
 
 
 def merge_as_app_for(login, store):
