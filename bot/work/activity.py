@@ -102,7 +102,10 @@ def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: WorkModel
 
 
 def _collect_items_that_show_plan_activity(plan: IssueId, work: WorkModel) -> list[ItemSnapshot]:
-    """Return the work of ``plan``, plus the dependencies and pull requests of the plan and of its work, where open."""
+    """Return the items whose changes count as activity of ``plan``.
+
+    These are its work, and the dependencies and pull requests of the plan and of each open piece of its work.
+    """
     contained_items = find_contained_work(plan, work)
     items = {*contained_items, *find_closed_parts_of_dropped_items(contained_items, work)}
     for item in filter(work.is_open, (plan, *contained_items)):

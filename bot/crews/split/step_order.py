@@ -26,7 +26,7 @@ class SplitRole(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class ProposalRemark:
+class Remark:
     """One problem that the check or the critic found in a proposal."""
 
     key: str
@@ -38,7 +38,7 @@ class ProposalRemark:
 class Review:
     """The answer of the check or the critic, which lists the problems that the planner has to fix."""
 
-    problems: tuple[ProposalRemark, ...]
+    problems: tuple[Remark, ...]
 
 
 def get_step_role(step: Step) -> str:

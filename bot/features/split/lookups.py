@@ -23,7 +23,7 @@ from bot.crews.proposal import (
     LookupQuestion,
     Proposal,
 )
-from bot.crews.split.step_order import ProposalRemark, dump_prompt_json
+from bot.crews.split.step_order import Remark, dump_prompt_json
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.errors import Outage
 from bot.features.drafts.stamps import list_linked_work
@@ -156,7 +156,7 @@ class SplitLookups(TextTrustChecker):
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._search_index: TfidfIndex[IssueId] | None = None
         self._lookup_count = 0
-        self._remarks_already_made: set[ProposalRemark] = set()
+        self._remarks_already_made: set[Remark] = set()
         self._listed_installations: set[InstallationId] = set()
         self._descriptions: dict[RepoId, str] = {}
         self._repos_without_issues: set[RepoId] = set()

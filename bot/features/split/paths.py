@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
-from bot.crews.split.step_order import ProposalRemark
+from bot.crews.split.step_order import Remark
 from bot.github.files.tree import FileTree
 
 MAX_EVIDENCE_FILES = 5
@@ -37,7 +37,7 @@ class CheckedPaths:
 
     proposal: Proposal
     """The proposal with only existing files as evidence, and with each missing path marked as new."""
-    remarks: tuple[ProposalRemark, ...]
+    remarks: tuple[Remark, ...]
     """The remarks on wrong paths, for the planner."""
 
 
@@ -76,7 +76,7 @@ class _PathChecker:
     mark: str
     announced: set[str]
     """The paths that some issue of the proposal marks as new."""
-    remarks: list[ProposalRemark]
+    remarks: list[Remark]
 
     def mark_missing_paths(self, issue: ProposedIssue) -> ProposedIssue:
         """Return ``issue`` with a "new" mark after the first mention of each missing path, and after no
@@ -96,14 +96,14 @@ class _PathChecker:
             if _path_exists(path, tree, is_exact=bool(match["mark"])):
                 if match["mark"]:
                     advice = f"{path} is marked as new, but exists. Ask only for what it lacks."
-                    self.remarks.append(ProposalRemark(issue.key, advice))
+                    self.remarks.append(Remark(issue.key, advice))
                 return unmarked
             if path in marked_paths:
                 return match[0]
             marked_paths.add(path)
             if path not in self.announced:
                 advice = f"{path} does not exist. Correct the path, or write (new) after it."
-                self.remarks.append(ProposalRemark(issue.key, advice))
+                self.remarks.append(Remark(issue.key, advice))
             return f"{unmarked} {self.mark}"
 
         return replace(issue, body=_CODE_OR_PATH.sub(correct_mark, issue.body))
@@ -125,7 +125,7 @@ class _PathChecker:
                 "Done needs the files that show it, each as repository:path, and all must exist. "
                 "Name files that you saw, or decide otherwise."
             )
-            self.remarks.append(ProposalRemark(entry.line, advice))
+            self.remarks.append(Remark(entry.line, advice))
         return replace(entry, files=tuple(dict.fromkeys(name.lstrip(":") for name in files)))
 
     def _has_file(self, repository: str, path: str) -> bool:

@@ -44,7 +44,10 @@ def build_skipped_outcome(task: WriteTask) -> WritePerformed | GivenUp:
 
 
 def _hash_refusal_grounds(task: WriteTask, state: State, status: int) -> str:
-    """Return a digest of everything that a refusal of ``task`` with ``status`` may depend on."""
+    """Return a digest of everything that a refusal of ``task`` with ``status`` may depend on.
+
+    The digest is made from ``repr``. If a class in it is renamed or gains a field, refused writes are tried once more.
+    """
     action = task.action
     grounds: list[object] = [task.present, task.text is None]
     grounds += [_get_item_grounds(item, state) for item in action.affected_threads]
