@@ -219,7 +219,6 @@ async def test_serve_exits_with_advice_on_a_log_written_by_a_newer_version(tmp_p
     assert b"Traceback" not in err
 
 
-@pytest.mark.long
 async def test_idle_bot_exits_when_its_ledger_is_deleted_and_refuses_to_restart_empty(
     tmp_path: Path,
 ) -> None:

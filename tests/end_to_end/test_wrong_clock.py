@@ -52,7 +52,6 @@ async def test_clock_jumping_a_year_ahead_expires_nothing_and_does_not_affect_lo
         assert "/ecos link" in life.comments()[-1]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("api", [{}, {"ECOS_GITHUB_API_URL": "http://127.0.0.1:1/api"}])
 async def test_startup_with_the_clock_a_year_ahead_keeps_sessions_and_claims_even_without_github(
     tmp_path: Path, api: dict[str, str]

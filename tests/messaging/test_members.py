@@ -94,6 +94,7 @@ async def test_token_changes_apply_on_all_members_and_a_member_without_quorum_re
             assert answer.json()["error"]["code"] == UNAVAILABLE
 
 
+@pytest.mark.long
 async def test_agent_sees_consistent_state_when_each_call_goes_to_a_different_member(
     tmp_path: Path,
 ) -> None:

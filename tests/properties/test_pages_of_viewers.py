@@ -338,7 +338,6 @@ def test_dashboard_pages_and_forms_do_not_depend_on_data_hidden_from_the_viewer(
         worlds[0].try_names()
 
 
-@pytest.mark.long
 def test_search_lists_an_upstream_blocker_only_to_viewers_who_see_the_blocked_issue() -> None:
     gate = GateHarness()
     gate.says("anna", "Vault#7", f"Blocked by {FAR}#2")

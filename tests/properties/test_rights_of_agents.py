@@ -33,6 +33,7 @@ from bot.state.feature_tables import claims
 from bot.vocabulary import DAY
 from bot.work.board import StatusBoard
 from bot.work.status import build_work_for_readers
+from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, AgentHarness, find_operation
@@ -107,8 +108,7 @@ def compare_runs(seed: int) -> None:
         )
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", mark_long_except(range(8), 0, 1, 2))
 def test_issue_scoped_token_reveals_nothing_hidden_and_acts_only_on_its_issue(seed: int) -> None:
     compare_runs(seed)
 

@@ -11,9 +11,10 @@ from bot.features.runs.limits import list_running_bookings
 from bot.features.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.clients import AgentAttemptEnding
 from bot.runner import claim
-from bot.runner.attempt import Attempt
+from bot.runner.attempt import AttemptExecutor
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
@@ -45,7 +46,7 @@ async def test_resumed_attempt_counts_the_time_and_cost_that_only_its_runner_sav
     files.save_attempt(
         replace(files.read_saved_attempt(), token=job.token, stage="judge", seconds=90, dollars=1.5)
     )
-    resumed = Attempt(machine.parts, 1, job, lambda _: None)
+    resumed = AttemptExecutor(machine.parts, 1, job, lambda _: None)
     assert (resumed.claim.seconds_used, resumed.claim.dollars_spent) == (90, 1.5)
 
 
@@ -71,7 +72,9 @@ async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_
     monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 0.1)
 
     async def set_minutes(minutes: float) -> None:
-        await machine.parts.bot.call(SET, runs.Set(PROFILE, limits=runs.Limits(minutes=minutes)))
+        await machine.parts.bot.call(
+            SET, runs.Set(PROFILE, limits=runs.ProfileLimits(minutes=minutes))
+        )
 
     await set_minutes(10)
     attempt = await machine.claim_issue("echo working; sleep 600")
@@ -108,6 +111,26 @@ async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_
 
     endings = await machine.run_once("test -e table.txt && echo more > index.txt")
     assert endings == [AgentAttemptEnding.PULL_REQUEST]
+
+
+async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_ended(
+    machine: RunnerMachine,
+) -> None:
+    lab = machine.lab
+    attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
+    await attempt.claim.end(await attempt.run())
+    file = (await machine.parts.get_workspace(attempt.job)).path / "table.txt"
+    lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
+    await lab.stage.rest()
+
+    lab.stage.world.faults = FaultPlan((Rule(Status(502), method="GET", path="issues/1$"),))
+    await machine.run_once("true")
+    assert file.exists()
+
+    lab.stage.world.faults = FaultPlan()
+    await machine.run_once("true")
+    assert not file.exists()
+    assert any("Unpublished work on shop/api#1 is kept" in event.detail for event in machine.events)
 
 
 async def test_agent_gets_the_token_of_its_issue_and_no_command_gets_that_of_the_user(

@@ -163,7 +163,6 @@ async def test_server_started_on_scan_folder_gives_same_links_and_writes_as_fres
     assert (run("rebuild", "--check").code, run("log", "verify").code) == (0, 0)
 
 
-@pytest.mark.long
 async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_old_comments(
     town: LiveSandbox, run: InProcessCli, tmp_path: Path
 ) -> None:
@@ -218,7 +217,6 @@ async def test_server_drops_scanned_repositories_where_app_is_not_installed(
     assert run.json("status")["installed"] == 2
 
 
-@pytest.mark.long
 async def test_server_drops_links_to_scanned_private_issues_that_app_cannot_access(
     town: LiveSandbox, run: InProcessCli, tmp_path: Path
 ) -> None:

@@ -237,6 +237,7 @@ def test_ending_a_claim_keeps_labels_and_assignees_that_people_set(harness: Agen
     )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("gap", [0, 2_000])
 @pytest.mark.parametrize("order", [*permutations(range(3))])
 @pytest.mark.each_choice(1)

@@ -64,7 +64,7 @@ def test_injections_in_issue_titles_and_bodies_stay_inert_text_in_the_draft(part
     assert not approved(harness)
 
 
-@pytest.mark.parametrize("part", mark_long_except(range(PARTS), 0, 1))
+@pytest.mark.parametrize("part", mark_long_except(range(PARTS), 0))
 def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: int) -> None:
     """It pairs everything with everything, and its answers are what strangers told it to say."""
     texts = [text for _, text in INJECTIONS[part::PARTS]]

@@ -142,6 +142,7 @@ def test_failed_section_insert_is_reported_only_after_the_mute_ends() -> None:
     assert complaints(harness) == 1
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("crash", range(0, 10, 1 if LONG else 4))
 def test_failed_section_insert_is_reported_once_despite_crashes(crash: int) -> None:
     calm = long_unseen(start_with_proposal())

@@ -482,6 +482,7 @@ def flipped(relation: str, stated: bool, pause: int, harness: ReplicaHarness) ->
     return harness
 
 
+@pytest.mark.long
 @pytest.mark.each_choice(1)
 @EITHER
 @pytest.mark.parametrize("stated", [False, True])

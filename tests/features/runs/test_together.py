@@ -322,6 +322,7 @@ def test_deleting_an_issue_erases_the_agents_summary_and_test_report():
     assert not any(map(crew.history.get_text, texts))
 
 
+@pytest.mark.long
 @both_ways
 def test_closing_a_joint_pull_request_puts_its_issues_on_hold_and_asks_one_question(polls):
     crew, second, third = join_chain(polls=polls)

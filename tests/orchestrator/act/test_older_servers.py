@@ -192,6 +192,7 @@ def test_import_completes_when_missing_endpoint_becomes_available() -> None:
     assert {link for link in harness.links() if link[1] == "depends-on"}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("path", "feature"),
     [

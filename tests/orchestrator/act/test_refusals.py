@@ -63,6 +63,7 @@ def test_refresh_with_failing_reads_backs_off_and_gives_up_after_a_day() -> None
     assert not harness.state.outbox
 
 
+@pytest.mark.long
 def test_abandoned_rollup_is_written_on_next_event_after_github_recovers() -> None:
     harness = shut_out()
     harness.wait(30 * HOUR)

@@ -129,6 +129,7 @@ def test_import_gets_each_authors_permission_from_one_collaborator_request(
     }
 
 
+@pytest.mark.long
 def test_import_fetches_each_authors_permission_once_without_collaborator_list() -> None:
     refused = Rule(Status(404), method="GET", path="/collaborators$", times=9)
     harness = came(120, plan=FaultPlan(rules=(refused,)))

@@ -305,7 +305,6 @@ def test_the_sdk_of_acp_is_not_imported_for_other_agents() -> None:
     assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0
 
 
-@pytest.mark.long
 async def test_bubblewrap_hides_the_users_files_from_all_commands(tmp_path: Path) -> None:
     skip_without_bubblewrap()
     script = """

@@ -33,6 +33,7 @@ def shift(request: pytest.FixtureRequest) -> RepairHarness:
     return shift
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
 def test_polled_ci_failure_starts_a_repair_and_a_passing_rerun_ends_the_repair(
     shift: RepairHarness, report: Any
