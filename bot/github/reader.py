@@ -201,7 +201,7 @@ def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
     return None if repository is None else repository.to_snapshot()
 
 
-def is_selected_repository(outcome: Outcome, selection: RepositorySelection) -> bool:
+def read_is_repository_selected(outcome: Outcome, selection: RepositorySelection) -> bool:
     """Return whether the outcome shows a repository that ``selection`` includes."""
     repository = parse_if_present(outcome, GitHubRepository, "a repository")
     return repository is not None and is_selected(selection, repository.to_candidate())

@@ -87,7 +87,7 @@ def permission(outcome: Outcome) -> Permission:
 
 
 def selected(outcome: Outcome) -> bool:
-    return reader.is_selected_repository(outcome, RepositorySelection())
+    return reader.read_is_repository_selected(outcome, RepositorySelection())
 
 
 READERS = [

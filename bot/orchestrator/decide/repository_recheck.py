@@ -53,7 +53,7 @@ async def is_served(
         return False
     if (selection := get_repository_selection(policy, installation)) is None:
         return True
-    return reader.is_selected_repository(
+    return reader.read_is_repository_selected(
         await send(reader.build_repository_call(installation, name)), selection
     )
 

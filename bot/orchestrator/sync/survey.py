@@ -191,7 +191,7 @@ async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
     if snapshot is None or snapshot.id != repo:
         return True
     selection = state.policy.selection or RepositorySelection()
-    return snapshot.owner == repository.snapshot.owner and reader.is_selected_repository(
+    return snapshot.owner == repository.snapshot.owner and reader.read_is_repository_selected(
         outcome, selection
     )
 

@@ -152,7 +152,7 @@ class FourWeekSimulation:
         The laptop then goes to sleep at a random moment.
         """
         if self._request is None and self.dice.random() < 0.4:
-            self._request = self.laptop.start("kilo", Next(wait=20))
+            self._request = self.laptop.begin("kilo", Next(wait=20))
             self._request.add_done_callback(self._record_agent_start)
         self._run(self.dice.randint(3, 15) * SECOND)
         self.people.do_something(self.now)

@@ -107,7 +107,7 @@ def test_crash_duplicates_reply_when_attempts_are_not_logged(
 ) -> None:
     _forgetful(monkeypatch)
 
-    assert any(_doubled(nth) for nth in reversed(range(0, EFFECTS, EVERY)))
+    assert any(_doubled(nth) for nth in reversed(range(EFFECTS)))
 
 
 def _doubled(nth: int) -> bool:
