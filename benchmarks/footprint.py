@@ -149,7 +149,8 @@ def _seconds(*arguments: str, data: Path | None = None) -> float:
 
 def imports() -> dict[str, float]:
     """Milliseconds that ``ecos`` takes to import each package, without what that imports in turn; the slowest first."""
-    command = [peers.as_deployed()[0], "-X", "importtime", "-c", "import bot.cli.admin.serve"]
+    program = "from bot.cli.main import ecos; ecos.get_command(None, 'serve')"
+    command = [peers.as_deployed()[0], "-X", "importtime", "-c", program]
     told = subprocess.run(command, capture_output=True, text=True, check=True).stderr
     spent: Counter[str] = Counter()
     for line in told.splitlines()[1:]:

@@ -31,7 +31,6 @@ from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
-from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import WorkerRoster
@@ -66,7 +65,6 @@ from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.database import LazyDatabase
-from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import JobPerformer
 from bot.messaging.service import MessagingDependencies, MessagingService
@@ -269,6 +267,9 @@ class Bot:
         self.crews: Crews = WordMatcher()
         queued_crews: Crews = self.crews
         if settings.crews is not None:
+            from bot.crews.shell import CrewPool
+            from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
+
             self.crews = CrewPool(settings.crews)
             queued_crews = QueuedCrews(queues[CREWS_QUEUE], access.state)
             self.performers[CREWS_QUEUE] = build_crew_performer(self.crews, settings.crews.model)

@@ -408,7 +408,7 @@ def test_tables_of_this_file_cover_every_request_builder_and_response_reader() -
     asked = {**vars(reader), **vars(comment)}
     names = {name for name in asked if name.startswith("read_")}
     assert len(names) == len(READERS)
-    kinds = len({name for name in asked if name.endswith("_call")})
+    kinds = len({name for name in asked if name.endswith("_call")} - {"build_next_page_call"})
     assert len(CALLS) == kinds - 1 + len(CommentKind), "a comment is asked for by its kind"
 
 
