@@ -16,6 +16,7 @@ from bot.commands.words import CommandWord
 from bot.frozen import dataclass, field
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.phrases import RELATION_PHRASES
 from bot.text.relations import (
@@ -74,17 +75,17 @@ MAX_RELATION_WORDS = 5
 """The maximum number of words in the name of a relation, as in ``is based on top of``."""
 MAX_COMMAND_NAME_WORDS = 3
 """The maximum number of words in the name of a command, as in ``assign to me``."""
-_LEADING_IS_PATTERN = re.compile(r"^(?:is|est) ")
+_LEADING_IS_PATTERN = compile_lazily(r"^(?:is|est) ")
 
 _MAX_LENGTH_FOR_SUGGESTION = 40
 """The length, in code points, of the longest word for which a similar one is suggested."""
-DURATION_PATTERN = re.compile(
+DURATION_PATTERN = compile_lazily(
     r"(?P<count>[1-9][0-9]{0,2}) ?(?:(?P<hours>h|hours?|heures?)|(?P<days>d|days?|j|jours?)|(?:w|weeks?|semaines?))",
     re.ASCII | re.IGNORECASE,
 )
-_WHAT_SLOT_PATTERN = re.compile(r"[^\W\d_][\w-]{0,39}")
-_DRAFT_ID_PATTERN = re.compile(r"[0-9a-f]{8}", re.ASCII)
-_TRACE_ID_PATTERN = re.compile(r"[\w.:-]{1,100}", re.ASCII)
+_WHAT_SLOT_PATTERN = compile_lazily(r"[^\W\d_][\w-]{0,39}")
+_DRAFT_ID_PATTERN = compile_lazily(r"[0-9a-f]{8}", re.ASCII)
+_TRACE_ID_PATTERN = compile_lazily(r"[\w.:-]{1,100}", re.ASCII)
 
 
 @dataclass(slots=True)

@@ -4,20 +4,20 @@ iOS turns ``--`` into a dash and ``"`` into curly quotes; both are read as what 
 not a word, and a Markdown link counts as one word, which is its address.
 """
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 
 _CLOSING_QUOTES = {'"': '"', "“": "”", "”": "”", "„": "“”", "«": "»", "'": "'", "‘": "’", "’": "’"}
 """The characters that may close a quotation, by its opening quote."""
-_OPTION_PATTERN = re.compile(r"(?:--|[—–])(?P<name>[^\W\d_][\w-]*)(?P<value>=?)")
-_MARKDOWN_LINK_PATTERN = re.compile(
+_OPTION_PATTERN = compile_lazily(r"(?:--|[—–])(?P<name>[^\W\d_][\w-]*)(?P<value>=?)")
+_MARKDOWN_LINK_PATTERN = compile_lazily(
     r"[*_]{0,3}\[[^\[\]]*\]\(<?(?P<address>[^\s()<>]+)>?(?:\s+\"[^\"]*\")?\)[*_]{0,3}"
 )
-_PUNCTUATION_PATTERN = re.compile(r"\s*[.,;:!?…]+(?=\s|$)")
-_HTML_COMMENT_PATTERN = re.compile(r"<!--.*?(?:-->|\Z)")
+_PUNCTUATION_PATTERN = compile_lazily(r"\s*[.,;:!?…]+(?=\s|$)")
+_HTML_COMMENT_PATTERN = compile_lazily(r"<!--.*?(?:-->|\Z)")
 
 
 @dataclass(frozen=True, slots=True)

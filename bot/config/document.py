@@ -15,19 +15,20 @@ from bot.config.values import quote_for_error, quote_unless_secret
 from bot.errors import Misconfigured
 from bot.system import backslashes
 from bot.system.small_files import read_small_file
+from bot.text.lazy_pattern import compile_lazily
 
-_MISPLACED_NO_BREAK_SPACE = re.compile(r"^[ -]*\u00a0|[:\-]\u00a0")
+_MISPLACED_NO_BREAK_SPACE = compile_lazily(r"^[ -]*\u00a0|[:\-]\u00a0")
 """Matches a no-break space where YAML needs a plain one."""
-_LINE_BREAK = re.compile("[\n\x85\u2028\u2029]")
+_LINE_BREAK = compile_lazily("[\n\x85\u2028\u2029]")
 """Matches each character that ends a line in YAML."""
-_NUMBER_AS_COMMENT = re.compile(r"[ \t]+(#[1-9][0-9]*)\b")
+_NUMBER_AS_COMMENT = compile_lazily(r"[ \t]+(#[1-9][0-9]*)\b")
 """Matches an issue's number, such as ``#3``, that YAML reads as a comment because a space precedes it."""
-_COMMENT_IN_BRACKETS = re.compile(
+_COMMENT_IN_BRACKETS = compile_lazily(
     r"""^(?:[^#"']|(?<![\s,[\]{}])(?<!^)#|"[^"]*"|'[^']*')*?"""
     r"(?:^|(?<=[\s,[\]{}]))(#(?:[1-9][0-9]*\b|[\w-]++(?=.*[\]}])))"
 )
 """Matches an unintended comment between brackets: a number such as ``#3``, or a name that hides the closing bracket."""
-_DOUBLE_QUOTED = re.compile(r'"((?:[^"\\]|\\.)*+)', re.DOTALL)
+_DOUBLE_QUOTED = compile_lazily(r'"((?:[^"\\]|\\.)*+)', re.DOTALL)
 UNINTENDED_COMMENT_ADVICE = (
     "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
 )

@@ -21,26 +21,27 @@ from bot.system.private_files import (
     was_made_private,
 )
 from bot.system.terminal import WINDOWS
+from bot.text.lazy_pattern import compile_lazily
 
 _FILE_HEADER = """\
 # Settings of ecos, which reads them from this file in its data folder. What the environment sets comes first.
 # Relative paths start at this folder.
 """
 _ASSIGNMENT_START = r"(?:export[^\S\n]+)?([A-Za-z_][A-Za-z0-9_]*)="
-_ASSIGNMENT = re.compile(rf"{_ASSIGNMENT_START}(.*)", re.DOTALL)
-_LOGICAL_LINE = re.compile(
+_ASSIGNMENT = compile_lazily(rf"{_ASSIGNMENT_START}(.*)", re.DOTALL)
+_LOGICAL_LINE = compile_lazily(
     rf"""^[^\S\n]*{_ASSIGNMENT_START}(?:'[^']*'|"(?:[^"\\]|\\.)*").*|^.*""", re.MULTILINE
 )
 """Matches one line, together with the following lines up to the end of a quoted value that begins in it."""
-_SETTING_INSIDE_VALUE = re.compile(r"\n\s*(?:export\s+)?[A-Za-z]+_\w+=")
+_SETTING_INSIDE_VALUE = compile_lazily(r"\n\s*(?:export\s+)?[A-Za-z]+_\w+=")
 """Matches a setting inside a quoted value, which shows that a quote was not closed.
 
 A key in PEM does not match, since none of its lines has an underscore.
 """
 _SHELL_WORD = r"""(?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*"""
-_VALUE = re.compile(rf"({_SHELL_WORD})(?:\s+#.*)?")
+_VALUE = compile_lazily(rf"({_SHELL_WORD})(?:\s+#.*)?")
 """Matches a value: one word of a shell, optionally followed by a comment."""
-_QUOTED_TEXT_OR_BACKSLASH = re.compile(r"""'[^']*'|"[^"]*"|\\""")
+_QUOTED_TEXT_OR_BACKSLASH = compile_lazily(r"""'[^']*'|"[^"]*"|\\""")
 
 
 def merge_settings_file(environment: Mapping[str, str]) -> Mapping[str, str]:

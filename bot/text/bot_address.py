@@ -6,8 +6,10 @@
 import re
 import unicodedata
 
-_SLASH_COMMAND = re.compile(r"/ecos(?=\s|$)", re.IGNORECASE)
-_LINE_END = re.compile(r"[\r\n]")
+from bot.text.lazy_pattern import compile_lazily
+
+_SLASH_COMMAND = compile_lazily(r"/ecos(?=\s|$)", re.IGNORECASE)
+_LINE_END = compile_lazily(r"[\r\n]")
 _WHITESPACE_CONTROLS = "\t\n\r"
 
 

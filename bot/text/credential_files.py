@@ -2,15 +2,16 @@
 
 import re
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
-_CREDENTIAL_FILE_NAME = re.compile(
+_CREDENTIAL_FILE_NAME = compile_lazily(
     r"""(?:^|/)(?: \.env(?:[._-][^/]+)? | [^/]+\.env | id_(?:rsa|dsa|ecdsa|ed25519)(?:[_-][^/.]+)?
       | [^/]+\.(?:p12|pfx|jks|keystore|ppk) | [._]netrc | \.git-credentials
       | \.pypirc | \.pgpass | \.aws/credentials )$""",
     re.IGNORECASE | re.VERBOSE,
 )
-_SUSPECT_FILE_NAME = re.compile(
+_SUSPECT_FILE_NAME = compile_lazily(
     r"""(?:^|/)(?: \.(?:npmrc|envrc|htpasswd|dockercfg) | \.docker/config\.json | \.kube/config | kubeconfig
       | [^/]+\.(?:pem|key|p8|kdbx|tfvars|tfstate(?:\.backup)?) | \.(?:ssh|gnupg|secrets)/.+
       | (?:[^/]*[._-])?(?:secrets?|credentials?|passwords?|service[_-]?account)
@@ -21,11 +22,11 @@ _SUSPECT_FILE_NAME = re.compile(
     re.IGNORECASE | re.VERBOSE,
 )
 """Matches files that often hold credentials. That is too uncertain to stop a push, but a model can do without them."""
-_EXAMPLE_FILE_NAME = re.compile(
+_EXAMPLE_FILE_NAME = compile_lazily(
     r"(?:\b|_)(?:ex[ae]mple|sample|template|dist|defaults?)\b[^/]*$", re.IGNORECASE
 )
-_PRIVATE_KEY_HEADER = re.compile(r"\s*-----BEGIN [A-Z0-9 ]*PRIVATE KEY|PuTTY-User-Key-File-")
-_LITERAL_VALUE = re.compile(r"(?=.*[0-9])[^\s(\[{]+")
+_PRIVATE_KEY_HEADER = compile_lazily(r"\s*-----BEGIN [A-Z0-9 ]*PRIVATE KEY|PuTTY-User-Key-File-")
+_LITERAL_VALUE = compile_lazily(r"(?=.*[0-9])[^\s(\[{]+")
 """Matches a literal value, as in ``password = "h4x9…"``, but not code, as in ``token = read(file)``."""
 _ASSIGNMENT_PATTERNS = tuple(
     re.compile(pattern, re.VERBOSE | re.MULTILINE)

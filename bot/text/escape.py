@@ -2,15 +2,17 @@
 
 import re
 
+from bot.text.lazy_pattern import compile_lazily
+
 MAX_QUOTE_CHARS = 120
 """The maximum number of code points of other people's words that one quotation shows."""
 
-_HIDDEN_CHARACTERS = re.compile(
+_HIDDEN_CHARACTERS = compile_lazily(
     r"[\x00-\x1f\x7f-\x9f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202f\u2060-\u206f\ufeff\U000e0000-\U000e007f]+"
 )
-_BACKTICK_RUN = re.compile(r"`+")
-_MARKDOWN_SPECIAL_CHARACTER = re.compile(r"([\\`*_{}\[\]()<>#+\-!|~@&])")
-_AUTOLINK_TRIGGER = re.compile(r"(\\@|\\#|\bGH\\-|:(?=//)|\bwww(?=\.))", re.IGNORECASE)
+_BACKTICK_RUN = compile_lazily(r"`+")
+_MARKDOWN_SPECIAL_CHARACTER = compile_lazily(r"([\\`*_{}\[\]()<>#+\-!|~@&])")
+_AUTOLINK_TRIGGER = compile_lazily(r"(\\@|\\#|\bGH\\-|:(?=//)|\bwww(?=\.))", re.IGNORECASE)
 """Matches where GitHub would create a link or a mention even in escaped words, since it searches the rendered text."""
 
 

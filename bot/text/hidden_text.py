@@ -10,6 +10,7 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
 from bot.text.bot_address import is_hidden_character
+from bot.text.lazy_pattern import compile_lazily
 
 QUOTE_MARK = "[untrusted quote]"
 MAX_COMMENT_DELIMITERS = 400
@@ -18,32 +19,36 @@ MAX_COMMENT_DELIMITERS = 400
 A text with more delimiters loses its comments even inside code.
 """
 
-_COMMENT_DELIMITER = re.compile(r"(?P<empty><!---?>)|(?P<open><!--)|(?P<other><[!?][A-Za-z\[])|-->")
-_DELIMITER_INDEX = re.compile("\ue000([0-9]{1,4})\ue000")
+_COMMENT_DELIMITER = compile_lazily(
+    r"(?P<empty><!---?>)|(?P<open><!--)|(?P<other><[!?][A-Za-z\[])|-->"
+)
+_DELIMITER_INDEX = compile_lazily("\ue000([0-9]{1,4})\ue000")
 _LITERAL_TOKEN_TYPES = ("text", "code_inline", "code_block", "fence")
-_LINE_WITH_ENDING = re.compile(r"[^\r\n]*(?:\r\n?|\n)|[^\r\n]+")
-_POSSIBLE_QUOTE_START = re.compile(r"(?:^|(?<=\r))[ \t*+\-0-9.)]*>", re.MULTILINE)
-_ALERT_HEADER = re.compile(r">\s*\[!(?:note|tip|important|warning|caution)\]\s*", re.IGNORECASE)
+_LINE_WITH_ENDING = compile_lazily(r"[^\r\n]*(?:\r\n?|\n)|[^\r\n]+")
+_POSSIBLE_QUOTE_START = compile_lazily(r"(?:^|(?<=\r))[ \t*+\-0-9.)]*>", re.MULTILINE)
+_ALERT_HEADER = compile_lazily(r">\s*\[!(?:note|tip|important|warning|caution)\]\s*", re.IGNORECASE)
 
 _REGIONAL_FLAG_EMOJI = "|".join(
     "\U0001f3f4" + "".join(chr(0xE0000 + ord(letter)) for letter in f"{region}\x7f")
     for region in ("gbeng", "gbsct", "gbwls")
 )
-_TERMINAL_ESCAPE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))")
-_FLAG_OR_UNUSUAL_CHARACTER = re.compile(rf"{_REGIONAL_FLAG_EMOJI}|[^\t\n\r -~]")
+_TERMINAL_ESCAPE = compile_lazily(
+    r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))"
+)
+_FLAG_OR_UNUSUAL_CHARACTER = compile_lazily(rf"{_REGIONAL_FLAG_EMOJI}|[^\t\n\r -~]")
 """Matches one of the three regional flags, or one character that is neither printable ASCII, a tab nor a line end.
 
 These three flags are the only emoji with tag characters, which can otherwise spell out any text.
 """
-_IGNORABLE_CHARACTER = re.compile(
+_IGNORABLE_CHARACTER = compile_lazily(
     "[\u17b4\u17b5\u180b-\u180f\u2065\ufff0-\ufff8\U000e0000-\U000e0fff]"
 )
 _VISIBLE_FORMAT_CHARACTERS = "\u0600\u0601\u0602\u0603\u0604\u0605\u06dd\u070f\u0890\u0891\u08e2"
 """Arabic and Syriac signs that Unicode classifies as format characters, although they are visible."""
-_EMOJI = re.compile(
+_EMOJI = compile_lazily(
     "[\xa9\xae\u203c\u2049\u2122-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff]"
 )
-_JOINING_SCRIPT_LETTER = re.compile("[\u0600-\u0dff\u1000-\u109f\u1780-\u17b3\u17b6-\u17ff]")
+_JOINING_SCRIPT_LETTER = compile_lazily("[\u0600-\u0dff\u1000-\u109f\u1780-\u17b3\u17b6-\u17ff]")
 """Matches a letter of a script whose spelling needs joiners: Arabic, Persian, and those of South and Southeast Asia."""
 
 

@@ -1,4 +1,4 @@
-"""Regular expressions that are compiled at their first use, so that large ones do not slow each start down."""
+"""Regular expressions that are compiled at their first use, so that hundreds of them do not slow each start."""
 
 import re
 from typing import Any, cast

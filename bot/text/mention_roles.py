@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from enum import Enum
 from itertools import pairwise
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import ItemMention, MentionInLine, find_line_mentions
 from bot.text.phrases import MAX_PHRASE_WORDS, RELATION_LABELS, RELATION_PHRASES
@@ -34,37 +35,41 @@ class MentionRole(Enum):
 
 
 _OPTIONAL_ITEM_KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
-MENTION_SEPARATOR = re.compile(
+MENTION_SEPARATOR = compile_lazily(
     r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE
 )
 """Matches what may stand between two mentions of one list, such as a comma or "and"."""
-_OR = re.compile(r"\b(?:or|ou)\b", re.IGNORECASE)
-_AND = re.compile(r"\b(?:and|et)\b|[&+]", re.IGNORECASE)
-_ENTRY_PREFIX = re.compile(
+_OR = compile_lazily(r"\b(?:or|ou)\b", re.IGNORECASE)
+_AND = compile_lazily(r"\b(?:and|et)\b|[&+]", re.IGNORECASE)
+_ENTRY_PREFIX = compile_lazily(
     rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_OPTIONAL_ITEM_KIND}",
     re.IGNORECASE,
 )
 """Matches what may precede an item that still counts as the beginning of its entry, such as ``A1 (``."""
-_OPENING_BRACKET = re.compile(rf"[(\[]\s*{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
-_ONLY_PUNCTUATION_LEFT = re.compile(r"\W*\Z")
-_TRAILING_ITEM_KIND = re.compile(rf"\b{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
-_COMMENT_OR_DIFF_URL = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])")
-_WORDS_AFTER_SUBJECT = re.compile(
+_OPENING_BRACKET = compile_lazily(rf"[(\[]\s*{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
+_ONLY_PUNCTUATION_LEFT = compile_lazily(r"\W*\Z")
+_TRAILING_ITEM_KIND = compile_lazily(rf"\b{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
+_COMMENT_OR_DIFF_URL = compile_lazily(
+    r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])"
+)
+_WORDS_AFTER_SUBJECT = compile_lazily(
     r"['’]s\b|\s+(?:is|isn['’]t|has|was|did|does|shows|explains|est|a)\b", re.IGNORECASE
 )
 """Matches words such as "is" or "shows", which make the item before them the subject of a sentence."""
-_SENTENCE_BREAK = re.compile(r"[.!?]\s+[A-Z]")
-_AFTER_WORD = re.compile(r"\b(?:after|once|apres|une fois)\Z")
-_BLOCKS_WORD = re.compile(r"\b(?:(?:un)?blocks|(?:de)?bloque)\Z")
-_NEGATED_CLAUSE = re.compile(
+_SENTENCE_BREAK = compile_lazily(r"[.!?]\s+[A-Z]")
+_AFTER_WORD = compile_lazily(r"\b(?:after|once|apres|une fois)\Z")
+_BLOCKS_WORD = compile_lazily(r"\b(?:(?:un)?blocks|(?:de)?bloque)\Z")
+_NEGATED_CLAUSE = compile_lazily(
     r"\b(?:not|never|ne)\b[^,;:.()]*\Z|n['’]t\b[^,;:.()]*\Z", re.IGNORECASE
 )
-_TRAILING_NEGATION = re.compile(r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z")
-_CONTRAST_PHRASE = re.compile(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
-_TRACKED_IN_PHRASE = re.compile(
+_TRAILING_NEGATION = compile_lazily(
+    r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z"
+)
+_CONTRAST_PHRASE = compile_lazily(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
+_TRACKED_IN_PHRASE = compile_lazily(
     r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z"
 )
-_CITATION_PHRASE = re.compile(
+_CITATION_PHRASE = compile_lazily(
     r"""\b(?:
         (?:see|cf\.?|voir)(?:\s[^\s;()]+){0,3}
       | per|via|refs?|re|like|from|since|of|by|about|than|with|before|when|if|because|until
@@ -75,7 +80,7 @@ _CITATION_PHRASE = re.compile(
     )\Z""",
     re.VERBOSE,
 )
-_OPTIONAL_SELF_REFERENCE = re.compile(
+_OPTIONAL_SELF_REFERENCE = compile_lazily(
     r"\W*(?:(?:this|it|ceci|cette)(?: issue| work| pr)?(?: is| est)?\W*)?", re.IGNORECASE
 )
 

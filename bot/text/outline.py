@@ -10,6 +10,7 @@ import re
 
 from bot.text import headings
 from bot.text.entries import OutlineEntry, PlanOutline
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.mentions import count_possible_mentions
@@ -23,8 +24,8 @@ from bot.text.plan.steps import may_have_steps
 from bot.text.relations import GrammarSettings
 from bot.text.relations import build_grammar_settings as plain_grammar
 
-_CHECKBOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
-_LIST_OR_TABLE_MARK = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
+_CHECKBOX = compile_lazily(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
+_LIST_OR_TABLE_MARK = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
 _MAX_ENTRY_CHARS = 200
 """The maximum number of code points of an entry that are kept for comparison with other texts."""
 

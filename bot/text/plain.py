@@ -8,8 +8,9 @@ import re
 import unicodedata
 
 from bot.text.bot_address import strip_hidden_characters
+from bot.text.lazy_pattern import compile_lazily
 
-_HTML_COMMENT = re.compile(r"<!--(?:-?>|.*?(?:-->|\Z))|<[!?][A-Za-z\[][^>]*(?:>|\Z)", re.DOTALL)
+_HTML_COMMENT = compile_lazily(r"<!--(?:-?>|.*?(?:-->|\Z))|<[!?][A-Za-z\[][^>]*(?:>|\Z)", re.DOTALL)
 """Matches the comments, declarations and processing instructions of HTML. GitHub shows none of them."""
 
 
@@ -32,10 +33,10 @@ def truncate_line(line: str, limit: int) -> str:
 MAX_QUOTATION_CHARS = 120
 """The maximum number of code points between the quotation marks."""
 
-_URL = re.compile(r"\S*://\S*|[A-Za-z][A-Za-z0-9+.-]*:/+\S*|www\.\S*", re.IGNORECASE)
+_URL = compile_lazily(r"\S*://\S*|[A-Za-z][A-Za-z0-9+.-]*:/+\S*|www\.\S*", re.IGNORECASE)
 """Matches what GitHub might turn into a link, and anything that looks like such a URL."""
-_COMMAND_OR_MENTION_SIGN = re.compile(r"(?<![\w.])/+(?=\w)|@+")
-_LINK_SYNTAX_JOINT = re.compile(r"!+(?=\[)|(?<=\])(?=[(\[:])")
+_COMMAND_OR_MENTION_SIGN = compile_lazily(r"(?<![\w.])/+(?=\w)|@+")
+_LINK_SYNTAX_JOINT = compile_lazily(r"!+(?=\[)|(?<=\])(?=[(\[:])")
 """Matches the places where a space keeps brackets from forming a Markdown image, link or link definition."""
 _SAFE_REPLACEMENTS = str.maketrans(
     {"<": "‹", ">": "›", "“": "'", "”": "'", "«": "'", "»": "'", '"': "'", "＠": "", "﹫": ""}

@@ -1,7 +1,6 @@
 """Reads which issues the title and the branch name of a pull request claim to work on."""
 
-import re
-
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.links import LinkStatement, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention, count_possible_mentions
@@ -12,14 +11,14 @@ MAX_TITLE_CHARS = 256
 """GitHub's limit on the length of a title, in characters."""
 
 _WORK_RELATIONS = (Relation.IMPLEMENTS, Relation.CLOSES, Relation.PART_OF, Relation.RELATES)
-_ISSUE_PREFIX_WITHOUT_HASH = re.compile(r"(?i)^(?:issue|ticket) (?=[0-9]+ ?[:—–-])")
+_ISSUE_PREFIX_WITHOUT_HASH = compile_lazily(r"(?i)^(?:issue|ticket) (?=[0-9]+ ?[:—–-])")
 """Matches the start of a title such as "Issue 3: round totals", whose number has no ``#``."""
-_REVERT_PREFIX = re.compile(r"(?i)(?:\[[^]]*\]|\W)*revert(?:s|ed)?\b")
-_LIST_SEPARATOR = re.compile(r"(?i)(?:[\s,/&+]|\b(?:and|or|et|ou)\b)*")
-_FILLER_WORDS = re.compile(
+_REVERT_PREFIX = compile_lazily(r"(?i)(?:\[[^]]*\]|\W)*revert(?:s|ed)?\b")
+_LIST_SEPARATOR = compile_lazily(r"(?i)(?:[\s,/&+]|\b(?:and|or|et|ou)\b)*")
+_FILLER_WORDS = compile_lazily(
     r"(?i)\b(?:l['’]|(?:the|le|la|les|issues?|tickets?|bugs?|epic|also|aussi)\b)"
 )
-_WORK_PHRASE_BEFORE_MENTION = re.compile(
+_WORK_PHRASE_BEFORE_MENTION = compile_lazily(
     r"""(?ix) \b
     (?: part(?:ie)? | step | [ée]tape | phase | half | rest | work | start | progress | travail | fix | solution
       | impl[ée]mentation | correction | correctif | r[ée]solution | œuvre )
@@ -34,21 +33,23 @@ _CITING_WORD = r"""
   | after | apr[èe]s | before | avant | since | depuis | until | post | pre | (?:un)?like | comme | vs
   | not | pas | without | sans | except | sauf
 """
-_CITATION_BEFORE_MENTION = re.compile(
+_CITATION_BEFORE_MENTION = compile_lazily(
     rf"""(?ix)
       \b (?: {_CITING_WORD} | to | of | on | by | from | in | with | de | du | à | au | par | sur | dans | avec )
       [\s:.-]* $
     | \b (?: {_CITING_WORD} ) \s+ (?:for|pour) \s* $
     | (?: \bnot | n['’]t ) \s+ (?:fix|close|resolve|implement|address) \s* $"""
 )
-_CITATION_AFTER_MENTION = re.compile(r"(?i)\s*follow[ -]?ups?\b")
+_CITATION_AFTER_MENTION = compile_lazily(r"(?i)\s*follow[ -]?ups?\b")
 
-_BRANCH_NUMBER = re.compile(r"(?i)(?:^|[/_#-])(?:issue|gh|bug|fix)?0*([1-9][0-9]{0,8})(?=$|[/_-])")
-_EXPLICIT_ISSUE_NUMBER = re.compile(
+_BRANCH_NUMBER = compile_lazily(
+    r"(?i)(?:^|[/_#-])(?:issue|gh|bug|fix)?0*([1-9][0-9]{0,8})(?=$|[/_-])"
+)
+_EXPLICIT_ISSUE_NUMBER = compile_lazily(
     r"(?i)(?:(?:^|[/_-])(?:issue|ticket|gh)[/_-]?|#)0*([1-9][0-9]{0,8})(?=$|[/_-])"
 )
-_DATE = re.compile(r"20[0-9]{2}[_-]?[01][0-9][_-]?[0-3][0-9](?![0-9])")
-_NON_ISSUE_NUMBER_PREFIX = re.compile(
+_DATE = compile_lazily(r"20[0-9]{2}[_-]?[01][0-9][_-]?[0-3][0-9](?![0-9])")
+_NON_ISSUE_NUMBER_PREFIX = compile_lazily(
     r"(?i)(?:^|[/_-])(?:phase|step|[ée]tape|part(?:ie)?|sprint|patch|v|version|revert|follow-?up|after)$"
 )
 """Matches the words after which a number in the name of a branch is not the number of its issue."""

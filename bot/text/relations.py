@@ -4,13 +4,13 @@ A policy can extend the table (see :func:`build_grammar_settings`). Its keys are
 :func:`normalize_words`.
 """
 
-import re
 import unicodedata
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache
 from types import MappingProxyType
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.vocabulary import Relation
 
 
@@ -70,7 +70,7 @@ The first word for a relation and direction is the canonical one.
 MAX_RELATION_WORD_CHARS = 64
 """The maximum length of a relation word in code points, including the punctuation and spaces around it."""
 
-_WORD_SEPARATORS = re.compile(r"[\s_\u00ad\u2010-\u2015-]+")
+_WORD_SEPARATORS = compile_lazily(r"[\s_\u00ad\u2010-\u2015-]+")
 
 
 def normalize_words(word: str) -> str:

@@ -6,10 +6,11 @@ A wrong pair would hide open work, so all words of the shorter text must occur i
 import re
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words
 from bot.text.words import extract_keywords
 
-_TITLE_PREFIX = re.compile(
+_TITLE_PREFIX = compile_lazily(
     r"""^(?:
         \[(?:feat(?:ure)?|task|chore|bug|story|refactor|spike|p[0-9]?|us[0-9]+)\]
       | (?:feat|fix|chore|refactor|perf|ci)(?:\([^)]*\))?!?:
@@ -20,8 +21,8 @@ _TITLE_PREFIX = re.compile(
     re.IGNORECASE | re.VERBOSE,
 )
 """Matches the tags and numbers before the words of a title: ``[BUG]``, ``feat(api):``, ``3 ·``, ``T1.2 —``."""
-_DETAILS_SEPARATOR = re.compile(r" [—–(-]")
-_CONJUNCTION_OR_NEGATION = re.compile(r"\b(?:and|et|not|no|without|sans|pas)\b|[&+,]")
+_DETAILS_SEPARATOR = compile_lazily(r" [—–(-]")
+_CONJUNCTION_OR_NEGATION = compile_lazily(r"\b(?:and|et|not|no|without|sans|pas)\b|[&+,]")
 """Matches the words and signs that add more work to a title, or reverse its meaning."""
 _DIFFERENT_TASK_KEYWORDS = frozenset(
     extract_keywords(

@@ -13,6 +13,7 @@ from hashlib import sha256
 from itertools import chain
 
 from bot.errors import UserMistake
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import (
     MAX_PARSED_LINES,
     BlockStructure,
@@ -25,7 +26,7 @@ _MARKER_PREFIX = "<!-- ecos:"
 MAX_MARKERS = 64
 """The maximum number of markers that are read in one body. No section is added to a body that would then have more."""
 
-_MARKER = re.compile(
+_MARKER = compile_lazily(
     r"^<!-- ecos:(section|end) ([a-z]+(?:-[a-z]+)*) ([0-9]{1,5}) ([0-9a-f]{20}) -->[ \t]*(?=\r?$)",
     re.MULTILINE,
 )

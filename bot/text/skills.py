@@ -2,15 +2,15 @@
 hashes.
 """
 
-import re
 import unicodedata
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
 
 from bot.record.snapshots import DEFAULT_PRIORITY, Marks
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.sentences.titles import is_dashboard_title, is_discussion_title
 
-_PRIORITY_LABEL = re.compile(
+_PRIORITY_LABEL = compile_lazily(
     r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*"
 )
 _PRIORITY_WORDS = (
@@ -38,7 +38,7 @@ def read_priority_from_labels(labels: Iterable[str]) -> int:
     )
 
 
-_SKILL_OR_AREA_PREFIX = re.compile(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")
+_SKILL_OR_AREA_PREFIX = compile_lazily(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")
 NOT_PLANNED_REASONS = ("not_planned", "duplicate")
 """GitHub's reasons for closing an issue that was not done."""
 _CLAIMED_LABEL = "claimed"

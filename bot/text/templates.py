@@ -15,11 +15,12 @@ from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
 
 from bot.text.escape import escape_for_github, format_inline_code
+from bot.text.lazy_pattern import compile_lazily
 from bot.vocabulary import Language
 
 __all__ = ["Markdown", "MessageTemplates"]
 
-_SAFE_WITHOUT_ESCAPING = re.compile(
+_SAFE_WITHOUT_ESCAPING = compile_lazily(
     r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*",
     re.IGNORECASE,
 )

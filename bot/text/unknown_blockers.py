@@ -1,14 +1,14 @@
 """Selects the stated dependencies that block an issue although they are not valid mentions of an item."""
 
-import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from operator import attrgetter
 
 from bot.text.entries import PlanOutline, WhereCountsAsWork
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.links import UnresolvedDependency
 
-_UNINDENTED_LINE = re.compile(r"\n\S")
+_UNINDENTED_LINE = compile_lazily(r"\n\S")
 
 
 def select_blocking_unresolved_dependencies(

@@ -1,15 +1,14 @@
 """Determines why an entry of a plan mentions a reference that only looks like an item."""
 
-import re
-
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mention_roles import MENTION_SEPARATOR, MentionRole, classify_mention_role
 from bot.text.mentions import find_line_mentions
 from bot.text.relations import GrammarSettings
 from bot.text.sentences.lookalikes import ReferenceLookalike, merge_mentions_with_lookalikes
 
-_NAME_BEFORE_NUMBER = re.compile(r"\w#[0-9]")
-_UNKNOWN_REFERENCE = re.compile(r"(?!(?i:pr|issue|[cf])#)[\w./-]+#[0-9]+")
+_NAME_BEFORE_NUMBER = compile_lazily(r"\w#[0-9]")
+_UNKNOWN_REFERENCE = compile_lazily(r"(?!(?i:pr|issue|[cf])#)[\w./-]+#[0-9]+")
 
 
 def find_roles_of_unresolved_references(

@@ -9,17 +9,18 @@ from functools import lru_cache
 from itertools import chain
 from types import MappingProxyType
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words, strip_accents
 
-_URL_OR_MENTION = re.compile(
+_URL_OR_MENTION = compile_lazily(
     r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+", re.IGNORECASE
 )
-_WORD = re.compile(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]+")
+_WORD = compile_lazily(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]+")
 """Matches one word. Chinese and Japanese have no spaces, so each of their characters counts as a word."""
-_IDENTIFIER_HINT = re.compile(r"[^\W_]_[^\W_]|[a-z][A-Z][a-z]")
+_IDENTIFIER_HINT = compile_lazily(r"[^\W_]_[^\W_]|[a-z][A-Z][a-z]")
 """Matches inside identifiers such as ``max_retries`` and ``RetryPolicy``."""
-_TOKEN = re.compile(r"\w{1,80}")
-_CAMEL_CASE_BOUNDARY = re.compile(r"(?<=[a-z])(?=[A-Z][a-z])")
+_TOKEN = compile_lazily(r"\w{1,80}")
+_CAMEL_CASE_BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z][a-z])")
 
 
 def _split_words(words: str) -> tuple[str, ...]:

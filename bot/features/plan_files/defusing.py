@@ -12,6 +12,7 @@ from html import unescape
 from markdown_it import MarkdownIt
 
 from bot.text.hidden_text import strip_hidden_text
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import would_last_block_absorb_appended_comment
 
 _EMPTY_HTML_COMMENT = "<!-- -->"
@@ -36,8 +37,8 @@ _HTML_ELEMENTS = (
 """The names that count as HTML. Any other word in angle brackets, as in ``/export/<id>``, is text that GitHub
 would hide.
 """
-_HTML_TOKEN = re.compile(rf"{_ACTIVE_TEXT} | {_TAG}", re.VERBOSE | re.IGNORECASE)
-_MARKDOWN_TOKEN = re.compile(
+_HTML_TOKEN = compile_lazily(rf"{_ACTIVE_TEXT} | {_TAG}", re.VERBOSE | re.IGNORECASE)
+_MARKDOWN_TOKEN = compile_lazily(
     rf"""
       {_ACTIVE_TEXT}
     | \\.                                                  # an escaped character
@@ -50,10 +51,10 @@ _MARKDOWN_TOKEN = re.compile(
     """,
     re.VERBOSE | re.IGNORECASE | re.DOTALL,
 )
-_SHORT_NUMBERS = re.compile(r"(?:#[0-9]{1,2}(?:\.[0-9]+)*)+")
-_RAW_HTML_START = re.compile(r" {0,3}<(?P<name>pre|script|style|textarea|[!?])", re.IGNORECASE)
+_SHORT_NUMBERS = compile_lazily(r"(?:#[0-9]{1,2}(?:\.[0-9]+)*)+")
+_RAW_HTML_START = compile_lazily(r" {0,3}<(?P<name>pre|script|style|textarea|[!?])", re.IGNORECASE)
 """Matches the start of an HTML block that an empty line does not end."""
-_CELL_END = re.compile(r"((?<!\\)\|)")
+_CELL_END = compile_lazily(r"((?<!\\)\|)")
 
 
 def defuse_markdown(text: str) -> str:

@@ -7,13 +7,18 @@ import re
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.section import copy_sections_to_other_body, strip_sections
 
-_LINE_ENDING = re.compile(r"(\r\n|\r|\n)")
-_UNTICKED_BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
+_LINE_ENDING = compile_lazily(r"(\r\n|\r|\n)")
+_UNTICKED_BOX = compile_lazily(
+    r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])"
+)
 _ITEM_NAME = r"(?:[\w.-]{1,100}/)?[\w.-]{0,100}#[1-9][0-9]{0,9}"
-_TRAILING_ITEM_NAMES = re.compile(rf" \(({_ITEM_NAME}(?:, {_ITEM_NAME})*)\)[ \t]*\\?\Z", re.ASCII)
-_HUNK_HEADER = re.compile(r"@@ ([1-9][0-9]{0,5}) @@")
+_TRAILING_ITEM_NAMES = compile_lazily(
+    rf" \(({_ITEM_NAME}(?:, {_ITEM_NAME})*)\)[ \t]*\\?\Z", re.ASCII
+)
+_HUNK_HEADER = compile_lazily(r"@@ ([1-9][0-9]{0,5}) @@")
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,19 +9,20 @@ from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass
 from bot.text.escape import format_code_block, format_inline_code
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import normalize_newlines
 from bot.text.templates import TemplateMacros
 from bot.vocabulary import Language
 
-_CHECKLIST_LINE = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
-_ISSUE_ROW = re.compile(r"(N[1-9][0-9]?):?\s+(.+)")
-_DEPENDENCY_ROW = re.compile(r"(D[1-9][0-9]?):?\s+(.+)")
-_ITEM_OR_KEY = re.compile(r"(?<![\w./-])(?:[\w./-]*#[0-9]+|N[1-9][0-9]?(?![\w./#-]*[\w#]))")
+_CHECKLIST_LINE = compile_lazily(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
+_ISSUE_ROW = compile_lazily(r"(N[1-9][0-9]?):?\s+(.+)")
+_DEPENDENCY_ROW = compile_lazily(r"(D[1-9][0-9]?):?\s+(.+)")
+_ITEM_OR_KEY = compile_lazily(r"(?<![\w./-])(?:[\w./-]*#[0-9]+|N[1-9][0-9]?(?![\w./#-]*[\w#]))")
 _ITEMS_PER_DEPENDENCY = 2
-_INLINE_CODE = re.compile(r"(`+)(.+)\1")
-_HEADING = re.compile(r"#{1,6}\s+(.*)")
-_ISSUE_KEY = re.compile(r"N[1-9][0-9]?\b")
-_FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
+_INLINE_CODE = compile_lazily(r"(`+)(.+)\1")
+_HEADING = compile_lazily(r"#{1,6}\s+(.*)")
+_ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?\b")
+_FENCE = compile_lazily(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
 _FIELD_NAMES = {
     Language.ENGLISH: ("repository", "skills", "needs", "lines"),
     Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes"),

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.crews.split.step_order import Remark
 from bot.github.files.tree import FileTree
+from bot.text.lazy_pattern import compile_lazily
 
 MAX_EVIDENCE_FILES = 5
 """The maximum number of files that count as evidence that one line of the plan is done."""
@@ -17,18 +18,18 @@ MAX_EVIDENCE_FILES = 5
 _PATH = r"(?:(?P<repository>[\w./-]+):(?=[^\W\d]|\.))?(?:\./)?(?P<path>[\w.][\w.@+\[\]/-]*)"
 _LOCATION_SUFFIX = r"(?::[0-9][0-9-]*|::[\w:]+|#L[0-9L-]+)?"
 _NEW_MARK = r"(?P<mark> ?\((?:new|nouveau|nouvelle|à créer)\b[^()\n]{0,20}\))?"
-_FILE_REFERENCE = re.compile(_PATH + _LOCATION_SUFFIX)
-_CODE_OR_PATH = re.compile(
+_FILE_REFERENCE = compile_lazily(_PATH + _LOCATION_SUFFIX)
+_CODE_OR_PATH = compile_lazily(
     r"(?s:(?P<fence>```+|~~~+).*?(?:(?P=fence)|\Z))"
     rf"|(?:`(?P<code>[^`\n]+)`|(?<![^\s(])(?P<bare>[\w.:-]+/[\w./-]*\.\w+)(?![\w/])){_NEW_MARK}",
     re.IGNORECASE,
 )
 """Matches a code block, which is skipped, a span of inline code, or a path in prose."""
-_SOURCE_FILE_EXTENSION = re.compile(
+_SOURCE_FILE_EXTENSION = compile_lazily(
     r"[^/]\.(?:py|[jt]sx?|mjs|go|rs|rb|java|kt|cs|cpp|php|sh|ps1|sql|html|css|vue|md|rst|toml|ya?ml)$"
 )
-_EXTENSION = re.compile(r"\.[A-Za-z]\w{0,9}$")
-_HOST_NAME = re.compile(r"[\w.-]+\.(?:com|org|net|io|dev)/")
+_EXTENSION = compile_lazily(r"\.[A-Za-z]\w{0,9}$")
+_HOST_NAME = compile_lazily(r"[\w.-]+\.(?:com|org|net|io|dev)/")
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.markdown.reader import parse_markdown
 from bot.text.order.ids import expand_abbreviated_id_lists
@@ -21,33 +22,33 @@ from bot.text.relations import build_grammar_settings, normalize_words
 
 MAX_AWAITED_PLANS = 20
 _MAX_ENTRY_CHARS = 200
-_DEPENDS_ON_LABEL = re.compile(
+_DEPENDS_ON_LABEL = compile_lazily(
     r"\W*[0-9. ]*(?:depends?(?:[ _](?:on|de))?|depend[ae]nc(?:y|ies|es?)|requires|blocked[ _]by|bloquee? par"
     r"|waits[ _]for|prerequis(?:ites?)?|prealables?)\W*"
 )
-_PLAN_NAME = re.compile(
+_PLAN_NAME = compile_lazily(
     r"(?<![\w./-])(?:(?P<repository>[\w./-]{1,100}) )??"
     r"(?P<name>[\w./-]{1,200}\.md\b|(?:[A-Z]{1,12}|task)(?:-[A-Z][A-Z0-9_]*)*-[0-9]+(?:\.[0-9]+)*(?:-\w+)*(?:\.md)?"
     r"|(?:PRD|EPIC|INTENT|MOC)(?:-[A-Z0-9_]+)+)(?![\w-])"
 )
-_COMPANION_DOCUMENT = re.compile(
+_COMPANION_DOCUMENT = compile_lazily(
     r"(?<![\w./-])(?:\./)?(?:plan|spec|research|data-model|quickstart)\.md\b"
 )
 """Matches the files from which a tool made a list of tasks. They lie beside it, and the tool calls them
 prerequisites.
 """
-_NON_PLAN_PREFIX = re.compile(
+_NON_PLAN_PREFIX = compile_lazily(
     r"(?:ADR|UTF|ISO|SHA|RFC|AES|CVE|PEP|TLS|HTTP|GPT|README)\b", re.IGNORECASE
 )
-_NON_REPOSITORY_WORD = re.compile(
+_NON_REPOSITORY_WORD = compile_lazily(
     r"and|et|or|ou|the|le|la|les|du|de|of|on|see|voir|after|apres|après|puis|then|requires|needs|-",
     re.IGNORECASE,
 )
-_PLAN_KIND_WORD = re.compile(
+_PLAN_KIND_WORD = compile_lazily(
     r"\b(?:prd|epics?|moc|intent|plan|roadmap|feuille de route|tasks|taches|proposal|spec(?:ification)?)\b"
 )
-_DECISION_RECORD_TITLE = re.compile(r"\W*adr\b")
-_PLACEHOLDER = re.compile(r"\[[A-Z]{3,}(?:[ _][A-Z]+)+\]|\{\{.*\}\}")
+_DECISION_RECORD_TITLE = compile_lazily(r"\W*adr\b")
+_PLACEHOLDER = compile_lazily(r"\[[A-Z]{3,}(?:[ _][A-Z]+)+\]|\{\{.*\}\}")
 """Matches a placeholder, as in the title of a template: "Tasks: [FEATURE NAME]"."""
 
 

@@ -40,6 +40,7 @@ from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.visibility import may_readers_know
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.hidden_text import strip_invisible_characters
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention, find_line_mentions, parse_single_item_reference
 from bot.text.plain import sanitize_quotation, to_plain_line
@@ -60,11 +61,11 @@ MAX_COMPARED_ITEMS = 10_000
 MIN_QUOTE_CHARS = 12
 """The minimum length of a quote from the plan, in code points. A quote of a whole line may be shorter."""
 
-_ISSUE_KEY = re.compile(r"N[1-9][0-9]?")
-_SKILL = re.compile(r"\w[\w+#.-]{0,29}")
-_MENTION = re.compile(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
-_ITEM_REFERENCE = re.compile(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
-_LIST_ITEM = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
+_ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?")
+_SKILL = compile_lazily(r"\w[\w+#.-]{0,29}")
+_MENTION = compile_lazily(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
+_ITEM_REFERENCE = compile_lazily(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
+_LIST_ITEM = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
 _REPOSITORY_WORD = r"(?:repo|repository|dépôt)"
 
 

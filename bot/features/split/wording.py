@@ -6,13 +6,14 @@ from functools import cache
 from markdown_it import MarkdownIt
 
 from bot.text.hidden_text import strip_invisible_characters
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import TRAILING_PUNCTUATION
 from bot.text.relations import strip_accents
 from bot.text.words import extract_keywords
 
-_URL = re.compile(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)[^\s`]+", re.IGNORECASE)
-_WEB_URL_START = re.compile(r"(?:https?|ftp|wss?)://|www\.", re.IGNORECASE)
-_LOCAL_OR_EXAMPLE_URL = re.compile(
+_URL = compile_lazily(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)[^\s`]+", re.IGNORECASE)
+_WEB_URL_START = compile_lazily(r"(?:https?|ftp|wss?)://|www\.", re.IGNORECASE)
+_LOCAL_OR_EXAMPLE_URL = compile_lazily(
     r"\w+://(?:[a-z][\w-]*|127\.0\.0\.1|0\.0\.0\.0|\[::1\]|(?:[\w-]+\.)*(?:localhost|example\.(?:com|org|net)))"
     r"(?::[\w${}<>]+)?(?:[/?#]|$)",
     re.IGNORECASE,
@@ -20,12 +21,12 @@ _LOCAL_OR_EXAMPLE_URL = re.compile(
 """Matches a URL of this machine, of a host without a domain such as a container, or of a domain that is
 reserved for examples.
 """
-_DOWNLOAD_COMMAND = re.compile(r"\b(?:curl|wget|iwr|irm|Invoke-\w+)\s[^`\n]*", re.IGNORECASE)
-_NEGATING_WORD = re.compile(
+_DOWNLOAD_COMMAND = compile_lazily(r"\b(?:curl|wget|iwr|irm|Invoke-\w+)\s[^`\n]*", re.IGNORECASE)
+_NEGATING_WORD = compile_lazily(
     r"\b(?:stop|remove|delete|drop|disable|not|no|never|without"
     r"|arreter|cesser|supprimer|retirer|desactiver|ne|sans)\b"
 )
-_DIRECTION_WORD = re.compile(r"\s(?:to|into|vers|en|->|→)\s")
+_DIRECTION_WORD = compile_lazily(r"\s(?:to|into|vers|en|->|→)\s")
 
 
 def read_rendered_markdown(text: str) -> tuple[str, list[str], bool]:

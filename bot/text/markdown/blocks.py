@@ -13,13 +13,15 @@ from typing import NamedTuple
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
+from bot.text.lazy_pattern import compile_lazily
+
 MAX_PARSED_LINES = 4_000
 """The maximum number of lines of a text that are parsed. This keeps the time for any body near a tenth of a second."""
 
-_EOL = re.compile(r"\r\n|\r|\n")
-_FENCE = re.compile(r"`{3}|~{3}")
+_EOL = compile_lazily(r"\r\n|\r|\n")
+_FENCE = compile_lazily(r"`{3}|~{3}")
 # Matches code within HTML, or HTML that is not shown at all, up to its own end or the end of the block.
-_HTML_CODE_OR_COMMENT = re.compile(
+_HTML_CODE_OR_COMMENT = compile_lazily(
     r"<!--(?:-?>|.*?(?:-->|\Z))|<\?.*?(?:\?>|\Z)|<!\[CDATA\[.*?(?:\]\]>|\Z)|<![a-z].*?(?:>|\Z)"
     r"|<(?P<tag>pre|code|script|style|textarea)(?=[\s>]).*?(?:(?P<ended></(?P=tag)\s*>)|\Z)",
     re.DOTALL | re.IGNORECASE,

@@ -10,6 +10,7 @@ from bisect import bisect_right
 from enum import Enum
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.inline import InlineKind
 
 PIECE_PLACEHOLDERS = {
@@ -23,7 +24,7 @@ contain the first three.
 """
 
 
-_LINE_BREAKING_TAG = re.compile(
+_LINE_BREAKING_TAG = compile_lazily(
     r"</?(?:br|li|p|div|tr|h[1-6]|summary|ul|ol|details|table|dt|dd)\b", re.IGNORECASE
 )
 

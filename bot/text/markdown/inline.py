@@ -26,9 +26,11 @@ from markdown_it.rules_inline import (
 from markdown_it.rules_inline.emphasis import tokenize as emphasis
 from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 
+from bot.text.lazy_pattern import compile_lazily
+
 InlineRule = Callable[[StateInline, bool], bool]
 
-HTML_ENTITY = re.compile(r"&#?\w{1,32};")
+HTML_ENTITY = compile_lazily(r"&#?\w{1,32};")
 """Matches the entities that are safe for ``html.unescape``, which raises an error for a number with thousands
 of digits.
 """
@@ -259,14 +261,14 @@ _RECORDED_RULES: tuple[
 )
 """The name of each wrapped rule, the rule itself, and the function that records its matches."""
 
-_MARKUP_CHARACTER = re.compile(r"[\[\]!&*<\\_`~]")
+_MARKUP_CHARACTER = compile_lazily(r"[\[\]!&*<\\_`~]")
 """Matches a character that may begin markup. A text without any is plain, as most lines of lists are."""
-_IGNORED_ELEMENT_TAG = re.compile(
+_IGNORED_ELEMENT_TAG = compile_lazily(
     r"<(/?)(code|pre|tt|samp|kbd|blockquote|del|s|strike|script|style|textarea)(?![\w-])",
     re.IGNORECASE,
 )
 """Matches the tags of elements in which GitHub links no reference, or whose words are quoted or struck through."""
-_ANCHOR_TAG = re.compile(
+_ANCHOR_TAG = compile_lazily(
     r"<(?:(?P<end>/)a\s*>|a(?![\w-])(?:[^>]*?\shref\s*=\s*[\"']?(?P<href>[^\"'\s>]+))?)",
     re.IGNORECASE,
 )

@@ -6,14 +6,15 @@ from html import unescape
 
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import MAX_LABEL_CHARS
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, LinePiece, VisibleLine
 from bot.text.markdown.inline import HTML_ENTITY, InlineKind
 
-_LIST_MARKER = re.compile(
+_LIST_MARKER = compile_lazily(
     r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z"
 )
 """Matches the list marker right before the words of a list entry, including its checkbox if it has one."""
-_HEADING_HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
+_HEADING_HASHES = compile_lazily(r"(#{1,6})[ \t]+\Z")
 
 
 def find_list_marker(line: VisibleLine, source: str) -> re.Match[str] | None:

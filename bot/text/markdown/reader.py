@@ -18,6 +18,7 @@ from markdown_it.common.utils import mdTrim
 from markdown_it.rules_block import StateBlock, html_block, list_block, reference, table
 from markdown_it.token import Token
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import PIECE_PLACEHOLDERS, BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.inline import InlineKind, split_into_spans_and_links
 from bot.text.markdown.lines import split_block_into_lines
@@ -38,21 +39,21 @@ several times.
 MAX_TABLE_CELLS = 4_096
 """The maximum size of a table, as columns times rows. A larger table is read as plain lines."""
 
-_EOL = re.compile(r"\r\n|\n|\r")
-_DETAILS_OR_QUOTE_TAG = re.compile(r"<(/?)(details|blockquote)(?![\w-])", re.IGNORECASE)
-_HTML_LIST_START = re.compile(r"<[uo]l\b", re.IGNORECASE)
-_HTML_LIST_END = re.compile(r"</[uo]l\b", re.IGNORECASE)
-_FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*\Z)|~{3,})")
-_NESTING_MARKERS = re.compile(r"(?:[ \t]*(?:[-+*>]|[0-9]{1,9}[.)])(?=[ \t>]))*")
-_NON_TABLE_BLOCK_START = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
+_EOL = compile_lazily(r"\r\n|\n|\r")
+_DETAILS_OR_QUOTE_TAG = compile_lazily(r"<(/?)(details|blockquote)(?![\w-])", re.IGNORECASE)
+_HTML_LIST_START = compile_lazily(r"<[uo]l\b", re.IGNORECASE)
+_HTML_LIST_END = compile_lazily(r"</[uo]l\b", re.IGNORECASE)
+_FENCE = compile_lazily(r" {0,3}(`{3,}(?=[^`]*\Z)|~{3,})")
+_NESTING_MARKERS = compile_lazily(r"(?:[ \t]*(?:[-+*>]|[0-9]{1,9}[.)])(?=[ \t>]))*")
+_NON_TABLE_BLOCK_START = compile_lazily(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
 _MARKUP_CHARACTERS = "!#$%&*+-:<=>@[\\]^_`{}~"
 """The characters at which markdown-it stops reading plain words."""
-_PRECEDING_CHECKBOX = re.compile(r"\[[ xX]\][ \t]+\Z")
-_FOOTNOTE = re.compile(r"\[\^[^\]\s]+\]:")
-_ALERT_HEADER = re.compile(
+_PRECEDING_CHECKBOX = compile_lazily(r"\[[ xX]\][ \t]+\Z")
+_FOOTNOTE = compile_lazily(r"\[\^[^\]\s]+\]:")
+_ALERT_HEADER = compile_lazily(
     r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE
 )
-_QUOTE_ATTRIBUTION = re.compile(
+_QUOTE_ATTRIBUTION = compile_lazily(
     r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE
 )
 """Matches words that attribute a quote to somebody. The first form is what GitHub adds when it turns a

@@ -6,12 +6,13 @@ from itertools import groupby
 
 from bot.frozen import replace
 from bot.text.bot_address import find_line_bounds
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 
-_REPOSITORY_HEADER = re.compile(r"repo(?:sitory)?|d[ée]p[ôo]t", re.IGNORECASE)
-_ISSUE_HEADER = re.compile(r"(?:sub-?)?issues?|tickets?|prs?|pull requests?", re.IGNORECASE)
-_REPOSITORY_NAME = re.compile(r"(?:\w[\w-]*/)?\.?\w[\w.-]*")
-_DELIMITER_ROW = re.compile(r"\s*\|?[ :]*-[-:| ]*\r?$", re.MULTILINE)
+_REPOSITORY_HEADER = compile_lazily(r"repo(?:sitory)?|d[ée]p[ôo]t", re.IGNORECASE)
+_ISSUE_HEADER = compile_lazily(r"(?:sub-?)?issues?|tickets?|prs?|pull requests?", re.IGNORECASE)
+_REPOSITORY_NAME = compile_lazily(r"(?:\w[\w-]*/)?\.?\w[\w.-]*")
+_DELIMITER_ROW = compile_lazily(r"\s*\|?[ :]*-[-:| ]*\r?$", re.MULTILINE)
 """Matches the row of dashes below a table's header."""
 
 

@@ -3,9 +3,10 @@
 import re
 from collections.abc import Iterator
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.reader import MAX_SOURCE_CHARS
 
-_FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
+_FENCE = compile_lazily(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
 
 
 def blank_out_tasklist_fences(source: str) -> tuple[str, list[tuple[int, int]]]:

@@ -1,26 +1,26 @@
 """Reads the order that arrows state within one line, as in ``#2 → #3``, ``A1 -> {A2, A3}`` and ``#2, then #3``."""
 
-import re
 from collections.abc import Iterator
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
 from bot.text.order.sections import PlanSection
 
-ARROW = re.compile(
+ARROW = compile_lazily(
     r"(?<![-=─—–<])(?:[-=─—–]{1,99}[>►▶→]|[→⟶⇒⟹⇨↦➔➜➝➞➡►]|:arrow_right:"
     r"|(?P<back>[←⟵◄]─{0,99}|<-{1,99}(?![->])))"
 )
-ARROW_OR_THEN = re.compile(
+ARROW_OR_THEN = compile_lazily(
     rf"{ARROW.pattern}|\b(?:(?:and )?then|finally|puis|ensuite|(?:et )?enfin|followed by)\b"
 )
-_ONLY_PUNCTUATION = re.compile(r"\W*")
-_TITLE_BEFORE_NAME = re.compile(r"[^.;:()]{0,50}\(")
+_ONLY_PUNCTUATION = compile_lazily(r"\W*")
+_TITLE_BEFORE_NAME = compile_lazily(r"[^.;:()]{0,50}\(")
 """Matches the words before the name in "Write the parser (#3)"."""
-_REMARK_BEFORE_ARROW = re.compile(r"\W*|[^.;]{0,60}")
+_REMARK_BEFORE_ARROW = compile_lazily(r"\W*|[^.;]{0,60}")
 """Matches the words between a name and its arrow in "#2 (schema) → #3"."""
-_BRACKETED_CITATION = re.compile(r"(?<=[0-9]) \((?:PR|see|voir) [^()]*\)")
-_COMMA_BETWEEN_CHAINS = re.compile(r"([→>►⇒] ?[\w/#.-]+),(?= [\w/#.-]+ ?(?:[→⇒]|[-=─]+[>►]))")
-_CLAUSE_END = re.compile(r"[:;.](?: |$)")
+_BRACKETED_CITATION = compile_lazily(r"(?<=[0-9]) \((?:PR|see|voir) [^()]*\)")
+_COMMA_BETWEEN_CHAINS = compile_lazily(r"([→>►⇒] ?[\w/#.-]+),(?= [\w/#.-]+ ?(?:[→⇒]|[-=─]+[>►]))")
+_CLAUSE_END = compile_lazily(r"[:;.](?: |$)")
 
 
 def read_order_from_arrows(

@@ -1,17 +1,17 @@
 """Reads a table's column of dependencies, whose cells name other rows by a file, by their title or by their phase."""
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
 from bot.text.order.sections import LineOrCellPassage
 
-_FILE = re.compile(r"(?<![\w.-])[\w-][\w.-]{0,100}\.[A-Za-z]\w{0,7}\b")
-_PATH = re.compile(rf"(?:[\w.-]{{1,100}}/){{0,12}}{_FILE.pattern}")
-_SEPARATOR = re.compile(r"[,;+&]| (?:and|et) ")
-_PARENTHESIZED_REMARK = re.compile(r"\([^()]*\)")
-OR_SEPARATOR = re.compile(r" (?:or|ou) ")
+_FILE = compile_lazily(r"(?<![\w.-])[\w-][\w.-]{0,100}\.[A-Za-z]\w{0,7}\b")
+_PATH = compile_lazily(rf"(?:[\w.-]{{1,100}}/){{0,12}}{_FILE.pattern}")
+_SEPARATOR = compile_lazily(r"[,;+&]| (?:and|et) ")
+_PARENTHESIZED_REMARK = compile_lazily(r"\([^()]*\)")
+OR_SEPARATOR = compile_lazily(r" (?:or|ou) ")
 
 
 def split_dependency_cell(words: str) -> list[str]:

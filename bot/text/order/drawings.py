@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.text.entries import OrderNode
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
 
 GridPoint = tuple[int, int]
@@ -25,9 +26,9 @@ _STROKES_BY_DIRECTION = {
     _RIGHT: "─-┌╭└╰├┬┴┼+►▶→>",
 }
 """For each direction, the characters whose line leaves their cell in that direction."""
-_ARROWHEAD = re.compile(r"[►▶→▼↓]|[-─]>")
-_BACKWARD_ARROWHEAD = re.compile(r"[◄◀←▲↑^]|<[-─]")
-_REMARK_AFTER_NAME = re.compile(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
+_ARROWHEAD = compile_lazily(r"[►▶→▼↓]|[-─]>")
+_BACKWARD_ARROWHEAD = compile_lazily(r"[◄◀←▲↑^]|<[-─]")
+_REMARK_AFTER_NAME = compile_lazily(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
 """Matches the words after a name, which belong to the same node."""
 
 

@@ -2,12 +2,14 @@
 
 import re
 
-_ABBREVIATED_ID_LIST = re.compile(
+from bot.text.lazy_pattern import compile_lazily
+
+_ABBREVIATED_ID_LIST = compile_lazily(
     r"\b(?P<prefix>[A-Z]{1,12}-)(?P<first>[0-9]{2,4})"
     r"(?P<rest>(?: ?(?:→|->|\.\.|[,/&+]|et |and |[àa] |to ) ?[0-9]{2,4}\b(?![-.][0-9])){1,20})"
 )
-_NEXT_NUMBER = re.compile(r"(?P<joint>[^0-9]+)(?P<number>[0-9]+)")
-_RANGE_SEPARATOR = re.compile(r"→|->|\.\.|\b(?:[àa]|to)\b")
+_NEXT_NUMBER = compile_lazily(r"(?P<joint>[^0-9]+)(?P<number>[0-9]+)")
+_RANGE_SEPARATOR = compile_lazily(r"→|->|\.\.|\b(?:[àa]|to)\b")
 _MAX_RANGE_LENGTH = 50
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import chain, islice, product
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.order.dependency_phrases import AFTER_PHRASE
 from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
 
@@ -13,16 +14,16 @@ MAX_EDGES = 500
 """The maximum number of edges that are read. It is Mermaid's own default limit."""
 MAX_SUBGRAPH_NODES = 100
 """The maximum number of nodes of one subgraph that are looked up."""
-_FLOWCHART = re.compile(r"\s*(?:graph|flowchart)\b")
-_NODE = re.compile(r"""\b(\w+) ?[\[({]{1,3}("[^"]*"|[^\[\]{}()]*)[\])}]{1,3}(?::::\w+)?""")
-_EDGE = re.compile(
+_FLOWCHART = compile_lazily(r"\s*(?:graph|flowchart)\b")
+_NODE = compile_lazily(r"""\b(\w+) ?[\[({]{1,3}("[^"]*"|[^\[\]{}()]*)[\])}]{1,3}(?::::\w+)?""")
+_EDGE = compile_lazily(
     r"(?<![-=<.])(?:(?:--|==|-\.) ([^>]{1,60}?) )?[-=.]{2,9}> ?(?:\|([^|]{0,60})\|)?"
 )
-_SUBGRAPH = re.compile(r"\s*subgraph +(\w+)")
-_NON_ORDERING_LABEL = re.compile(
+_SUBGRAPH = compile_lazily(r"\s*subgraph +(\w+)")
+_NON_ORDERING_LABEL = compile_lazily(
     r"relat|option|parall|part of|contains|\bsee\b|\bliee?\b", re.IGNORECASE
 )
-_ISSUE_NUMBER_KEY = re.compile(r"(?i:i|issue|n)?_?([0-9]+)")
+_ISSUE_NUMBER_KEY = compile_lazily(r"(?i:i|issue|n)?_?([0-9]+)")
 
 
 def read_order_from_flowchart(

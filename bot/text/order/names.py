@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from bot.text.entries import OrderNode
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.order.sections import PlanSection
 from bot.text.relations import GrammarSettings, normalize_words
@@ -17,7 +18,7 @@ PHASE_WORDS = "phase|wave|stage|track|milestone|sprint|batch|lot|vague|jalon"
 _STEP_WORDS = "step|task|row|item|etape|tache|ligne"
 _ITEM_REFERENCE = r"[\w./-]{0,140}\#[0-9]{1,10}"
 _NUMBER = r"[0-9]{1,4}(?:\.[0-9]{1,3})?[a-z]?"
-WORK_NAME = re.compile(
+WORK_NAME = compile_lazily(
     rf"""(?<![\w\#.])(?:
         (?P<item>(?=[\w\#]){_ITEM_REFERENCE})
       | (?P<kind>(?i:{PHASE_WORDS}|{_STEP_WORDS}))s?[ ]?(?P<nth>{_NUMBER}|(?<=[ ])(?:[IVX]{{1,4}}|[A-Z]))
@@ -26,12 +27,12 @@ WORK_NAME = re.compile(
     )(?!\w|\.[0-9])""",
     re.VERBOSE,
 )
-_LIST_SEPARATOR = re.compile(r"(?: ?\([^()]{1,60}\))?[ ,&+/|∥‖]*(?:(?:and|et) )?")
-_RANGE_SEPARATOR = re.compile(r" ?(?:[-–…]|\.\.\.?|to|a) ?")
-_STANDARD_TASK_ID = re.compile(r"T-?[0-9]{2,4}")
-_BEFORE_LABEL = re.compile(rf"[^\w#]*(?:{_ITEM_REFERENCE}\W+)?")
-_AFTER_BARE_LABEL = re.compile(r"[.):]| [—–-]|$")
-_REFERENCE_OR_PUNCTUATION = re.compile(rf"(?<![\w./-]){_ITEM_REFERENCE}|[^\w#]")
+_LIST_SEPARATOR = compile_lazily(r"(?: ?\([^()]{1,60}\))?[ ,&+/|∥‖]*(?:(?:and|et) )?")
+_RANGE_SEPARATOR = compile_lazily(r" ?(?:[-–…]|\.\.\.?|to|a) ?")
+_STANDARD_TASK_ID = compile_lazily(r"T-?[0-9]{2,4}")
+_BEFORE_LABEL = compile_lazily(rf"[^\w#]*(?:{_ITEM_REFERENCE}\W+)?")
+_AFTER_BARE_LABEL = compile_lazily(r"[.):]| [—–-]|$")
+_REFERENCE_OR_PUNCTUATION = compile_lazily(rf"(?<![\w./-]){_ITEM_REFERENCE}|[^\w#]")
 
 _MAX_SECTIONS_PER_LABEL = 50
 """The maximum number of sections that may share a label. A label that more sections have is ignored."""

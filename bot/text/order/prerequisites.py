@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from bot.text.entries import PlanOutline
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.mentions import ItemMention
 from bot.text.order.dependency_cells import (
@@ -22,17 +23,19 @@ from bot.text.plan.line_hierarchy import LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME
 from bot.text.relations import GrammarSettings, normalize_words
 
-_NO_DEPENDENCIES = re.compile(
+_NO_DEPENDENCIES = compile_lazily(
     r"(?:(?:none|nothing|no|non|aucune?|rien|neant|sans|pas de|n ?a|nil|0)"
     r"(?: (?:depend[ae]nc\w+|deps|prerequis\w*|blockers?))?|independ[ae]nte?)?"
 )
-_ALL_PREVIOUS_TASKS = re.compile(
+_ALL_PREVIOUS_TASKS = compile_lazily(
     r"(?:all|everything|tout|toutes|tous)"
     r"(?: (?:of|the|above|previous|preceding|prior|others?|else|tasks|rows|steps|phases"
     r"|les?|taches|lignes|etapes|lots|autres|reste|precedente?s|ce qui precede|ci dessus))*"
 )
-_LEADING_FILLER = re.compile(r"^(?:(?:after|apres|the|end of|la|le|les|fin de) )+", re.IGNORECASE)
-_DESCRIPTION_AFTER_NAME = re.compile(r"[^,0-9]*(?=,|$)")
+_LEADING_FILLER = compile_lazily(
+    r"^(?:(?:after|apres|the|end of|la|le|les|fin de) )+", re.IGNORECASE
+)
+_DESCRIPTION_AFTER_NAME = compile_lazily(r"[^,0-9]*(?=,|$)")
 """Matches the words after a name, as in "T1 Schema" or "Phase 1 complete"."""
 
 

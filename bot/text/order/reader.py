@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from bot.text.entries import OrderNode, PlanOutline, PrecedenceConstraint, WhereCountsAsWork
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.tasklists import find_code_fence_pairs
 from bot.text.mention_roles import MentionRole, find_mention_roles
@@ -24,17 +25,17 @@ from bot.text.relations import GrammarSettings, strip_accents
 
 MAX_ORDER_NODES = 5_000
 """The maximum number of entries and items that a plan's order may name, counting each use. The rest is not read."""
-_ORDER_KEYWORD = re.compile(
+_ORDER_KEYWORD = compile_lazily(
     r"\b(?:order(?:ed|ing)?|ordre|sequenc\w+|dependency graph|critical path)\b", re.IGNORECASE
 )
-_REVERSING_LEGEND = re.compile(
+_REVERSING_LEGEND = compile_lazily(
     rf"(?:arrows?|fleches?|→|->).{{0,20}}(?:=|\bmeans?\b|signifie).{{0,4}}{AFTER_PHRASE.pattern}",
     re.IGNORECASE,
 )
 """Matches "an arrow means depends on", which reverses the arrows."""
-_SELF_REFERENCE = re.compile(r"\b(?:this|here|ceci|cette|celle)\b", re.IGNORECASE)
-_HTML_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
-_ROW = re.compile(r"([^\r\n]*)\r?\n")
+_SELF_REFERENCE = compile_lazily(r"\b(?:this|here|ceci|cette|celle)\b", re.IGNORECASE)
+_HTML_COMMENT = compile_lazily(r"<!--.*?(?:-->|\Z)", re.DOTALL)
+_ROW = compile_lazily(r"([^\r\n]*)\r?\n")
 
 
 def read_stated_work_order(

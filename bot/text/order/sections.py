@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from itertools import groupby
 
 from bot.text.entries import PlanOutline
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.inline import InlineKind
 from bot.text.markdown.lists import (
@@ -26,9 +27,11 @@ _LABEL_LEVEL = 7
 """The level of a line that introduces a list. Headings have lower levels, and entries higher ones."""
 _TABLE_ROW_LEVEL = 1_000
 """The level of a table's row."""
-_BOLD_WITH_REMARK = re.compile(r"\*\*[^*]{1,120}\*\* (?:\(|[—–-] )")
+_BOLD_WITH_REMARK = compile_lazily(r"\*\*[^*]{1,120}\*\* (?:\(|[—–-] )")
 """Matches the start of a line such as "**Wave 2** (after wave 1)"."""
-_ISSUE_WORD_BEFORE_ROW = re.compile(r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE)
+_ISSUE_WORD_BEFORE_ROW = compile_lazily(
+    r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE
+)
 """Matches the word "issue" or "ticket" before a number that means a section of the plan."""
 
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from bot.frozen import dataclass
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.headings import HeadingTopic
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.plain import to_plain_line
@@ -21,13 +22,15 @@ from bot.text.plan.topics import is_acceptance_criteria_label
 
 MAX_DETAIL_CHARS = 1_000
 """The maximum length of one line of details, in code points."""
-_CRITERION_NUMBER = re.compile(r"^#[0-9]{1,3} ")
-_ROW_NUMBER = re.compile(r"[#№]?[0-9]+\.?")
-_REPOSITORY_PREFIX = re.compile(
+_CRITERION_NUMBER = compile_lazily(r"^#[0-9]{1,3} ")
+_ROW_NUMBER = compile_lazily(r"[#№]?[0-9]+\.?")
+_REPOSITORY_PREFIX = compile_lazily(
     r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)"
 )
-_REPOSITORY_IN_WORDS = re.compile(r"\b(?:in|dans) `?([\w-]+/[\w.-]*\w)(?![\w/#])", re.IGNORECASE)
-_REPOSITORY_TITLE = re.compile(
+_REPOSITORY_IN_WORDS = compile_lazily(
+    r"\b(?:in|dans) `?([\w-]+/[\w.-]*\w)(?![\w/#])", re.IGNORECASE
+)
+_REPOSITORY_TITLE = compile_lazily(
     r"(?:^\W*(?:[0-9.]+ )?|[:—–(-] ?|repo\w* |d[ée]p[ôo]t )([\w./-]+)\W*$", re.IGNORECASE
 )
 

@@ -6,13 +6,14 @@ People write them by hand, and often not as valid YAML. So it reads only ``key: 
 import re
 
 from bot.frozen import dataclass, field
+from bot.text.lazy_pattern import compile_lazily
 
-_FRONT_MATTER_BLOCK = re.compile(
+_FRONT_MATTER_BLOCK = compile_lazily(
     r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,200}?)---[ \t]*\r?$",
     re.MULTILINE,
 )
-_FIELD = re.compile(r"^(?P<key>\w[\w-]*):[ \t]*(?P<value>.*(?:\n[ \t-].*)*)", re.MULTILINE)
-_YAML_SYNTAX = re.compile(r"^\s*(?:- |[>|][-+]?\s*$)|\s#\s.*")
+_FIELD = compile_lazily(r"^(?P<key>\w[\w-]*):[ \t]*(?P<value>.*(?:\n[ \t-].*)*)", re.MULTILINE)
+_YAML_SYNTAX = compile_lazily(r"^\s*(?:- |[>|][-+]?\s*$)|\s#\s.*")
 """Matches the parts of a value's line that are only syntax: a list dash, a block indicator or a comment."""
 _MAX_START_OFFSET = 1_000
 """How far into the text the front matter may begin. An issue that holds a file may first say where the file is from."""

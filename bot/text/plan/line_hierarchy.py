@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from itertools import groupby
 
 from bot.text.headings import HeadingTopic
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.lists import (
     find_heading_level,
@@ -17,8 +18,8 @@ from bot.text.plan.front_matter import read_front_matter
 from bot.text.plan.topics import LABEL_LEVEL, HeadingTopicTracker, is_acceptance_criteria_label
 from bot.text.sentences.tables import find_column_index, group_cells_into_tables
 
-_STATUS_LINE = re.compile(r"\W*(?:status|statut|[ée]tat)\s*:\s*(?P<status>\S.*)", re.IGNORECASE)
-_BRIEF_STATUS = re.compile(r"\W*(?:\w+(?:[ '’]\w+)?\b\W*)?(?:$|[(—–0-9]|- )")
+_STATUS_LINE = compile_lazily(r"\W*(?:status|statut|[ée]tat)\s*:\s*(?P<status>\S.*)", re.IGNORECASE)
+_BRIEF_STATUS = compile_lazily(r"\W*(?:\w+(?:[ '’]\w+)?\b\W*)?(?:$|[(—–0-9]|- )")
 """Matches a status of at most two words, which a remark or a date may follow. "closed orders are hidden" is
 not a status.
 """

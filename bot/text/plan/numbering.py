@@ -3,22 +3,23 @@
 import re
 from collections.abc import Sequence
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 
-TASK_ID = re.compile(
+TASK_ID = compile_lazily(
     r"(?:(?P<code>T-?[0-9]{2,4}[a-z]?)|(?P<number>[0-9]{1,3}(?:(?:\.[0-9]{1,3})+|(?=\.))))[.:]? "
 )
-TASK_TAG = re.compile(r"\[(?:P|(?P<story>US[0-9]{1,2}))\] ?")
+TASK_TAG = compile_lazily(r"\[(?:P|(?P<story>US[0-9]{1,2}))\] ?")
 """Matches a task's tag. ``[P]`` lets the task run in parallel with its neighbours, and ``[US1]`` names its
 user story.
 """
-PHASE_NAME = re.compile(
+PHASE_NAME = compile_lazily(
     r"\W*(?:[0-9][0-9.]* )?(?P<kind>phase|wave|stage|milestone|sprint|lot|vague|jalon|[ée]tape|step)"
     r" ?(?P<nth>[0-9]{1,3}(?:\.[0-9]{1,2})?[a-z]?|(?<= )(?-i:[IVX]{1,4}|[A-Z]))\b",
     re.IGNORECASE,
 )
-STEP_NAME = re.compile(r"(?:step|[ée]tape) [0-9]{1,2}\b", re.IGNORECASE)
-_NUMBERED_ISSUE_HEADING = re.compile(
+STEP_NAME = compile_lazily(r"(?:step|[ée]tape) [0-9]{1,2}\b", re.IGNORECASE)
+_NUMBERED_ISSUE_HEADING = compile_lazily(
     r"\W*(?:[0-9][0-9.]* )?(?:issue|ticket) #([0-9]{1,3})\b", re.IGNORECASE
 )
 

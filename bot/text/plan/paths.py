@@ -2,7 +2,9 @@
 
 import re
 
-_PLANNING_TOOL_PATH = re.compile(
+from bot.text.lazy_pattern import compile_lazily
+
+_PLANNING_TOOL_PATH = compile_lazily(
     r"(?P<above>(?:[^/]+/)*?)(?:"
     r"specs/[0-9][^/]*/tasks\.md"  # spec-kit
     r"|\.kiro/specs/[^/]+/tasks\.md"
@@ -10,21 +12,21 @@ _PLANNING_TOOL_PATH = re.compile(
     r"|\.?backlog/tasks/[^/]+ - [^/]+\.md"
     r")"
 )
-_PLAN_FOLDER = re.compile(
+_PLAN_FOLDER = compile_lazily(
     r"(?:docs?/)?(?:prds?|prd-moc|moc|epics?|intents?|roadmaps?)/", re.IGNORECASE
 )
-_PLAN_NAME = re.compile(
+_PLAN_NAME = compile_lazily(
     r"(?i:prd(?:[-_ ].*)?|epic[-_ ]?[0-9].*|roadmap)"
     r"|(?:EPIC|MOC|INTENT|ROADMAP)[-_ ].*"
     r"|.*-MASTER"
 )
-_EXCLUDED_FOLDER = re.compile(
+_EXCLUDED_FOLDER = compile_lazily(
     r"[._]?(?:archive[ds]?|templates?|mod[eè]les?|adrs?|examples?|fixtures|testdata|tests?|node_modules|vendor)"
     r"|\.github|\.specify",
     re.IGNORECASE,
 )
-_ARCHIVE_FOLDER = re.compile(r"[._]?archive[ds]?", re.IGNORECASE)
-_NUMBERED_PLAN = re.compile(r"(?:prd|moc|epic|intent)[-_ ]?0*[1-9]", re.IGNORECASE)
+_ARCHIVE_FOLDER = compile_lazily(r"[._]?archive[ds]?", re.IGNORECASE)
+_NUMBERED_PLAN = compile_lazily(r"(?:prd|moc|epic|intent)[-_ ]?0*[1-9]", re.IGNORECASE)
 _PLAN_KIND_WORDS = frozenset(
     ("prd", "prds", "moc", "epic", "epics", "intent", "intents", "roadmap")
 )

@@ -8,6 +8,7 @@ from itertools import groupby
 from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
 from bot.text.entries import OutlineEntry, OutlineEntryKind, PlanOutline, WhereCountsAsWork
 from bot.text.headings import HeadingTopic
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.lists import (
     find_checklist_lines,
@@ -52,18 +53,20 @@ from bot.text.sentences.list_labels import drop_prose_between_blocker_label_and_
 from bot.text.sentences.tables import group_cells_into_tables
 from bot.text.unknown_roles import find_roles_of_unresolved_references
 
-_STRIKETHROUGH_START = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
-_ISSUE_FORM_CHECKBOX = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
+_STRIKETHROUGH_START = compile_lazily(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
+_ISSUE_FORM_CHECKBOX = compile_lazily(
+    r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b"
+)
 """Matches the words of a checkbox in an issue form, such as "I have read the FAQ"."""
-_FINISHED_MARK = re.compile(
+_FINISHED_MARK = compile_lazily(
     r"[✅✔✓☑]|:(?:white|heavy)_check_mark:"
     r"|(?:^|[(\[—–:-] ?)(?:done|completed?|fait|termin[ée]e?|none|n/a|aucune?)\W{0,3}$",
     re.IGNORECASE,
 )
 """Matches the mark of a plain entry that needs no more work."""
 _GOAL_TOPICS = (HeadingTopic.WORK, HeadingTopic.PLAN, HeadingTopic.SCOPE)
-_CRITERIA_WORD = re.compile(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
-_NUMBERED_PREPARATION = re.compile(
+_CRITERIA_WORD = compile_lazily(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
+_NUMBERED_PREPARATION = compile_lazily(
     r"[0-9]+\.? (?:d[ée]pend[ae]nc|pr[ée]requis|pr[ée]alable)", re.IGNORECASE
 )
 _CHECKBOX_COUNTS_BY_TOPIC = {

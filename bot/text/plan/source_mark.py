@@ -7,10 +7,11 @@ readers may not see.
 import re
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import BlockStructure, find_line_number, normalize_newlines
 
 LINE_DIGEST_LENGTH = 5
-_SOURCE_MARK = re.compile(
+_SOURCE_MARK = compile_lazily(
     r"^<!-- ecos:file (?P<key>[0-9a-f]{20}) (?P<version>[0-9a-f]{20}) "
     rf"(?P<lines>(?:[0-9a-f]{{{LINE_DIGEST_LENGTH}}}[xo])+)(?P<archived> archived)? -->[ \t]*$",
     re.MULTILINE,

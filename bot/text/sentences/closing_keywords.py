@@ -9,12 +9,13 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from bot.frozen import replace
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import MentionInLine
 from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import ARTICLES, SENTENCE_ENDS, make_word_set
 
-_CLOSING_KEYWORD = re.compile(
+_CLOSING_KEYWORD = compile_lazily(
     r"(?<![\w-])(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)\s*:?\s*\Z", re.IGNORECASE
 )
 """Matches one of GitHub's own closing keywords at the end of the searched text.

@@ -6,6 +6,7 @@ from itertools import pairwise, takewhile
 
 from bot.frozen import dataclass
 from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.mentions import MentionInLine, find_line_mentions
 from bot.text.relations import GrammarSettings
@@ -21,19 +22,19 @@ GroupMember = MentionInLine | ReferenceLookalike
 
 _REMARK = r"(?: ?[\u2300-\u2bff\U0001f300-\U0001faff]\ufe0f?)?(?:\s{0,9}\([^()]{0,200}\))?"
 """The pattern for an optional emoji and optional words in brackets after an item."""
-_LIST_SEPARATOR = re.compile(
+_LIST_SEPARATOR = compile_lazily(
     rf"{_REMARK}(?P<joint>–|[\s,;&+/\x00-]*(?:(?:and/or|et/ou|as well as|ainsi que|and|et|or|ou bien|ou|soit)\s+)?)"
     r"(?:(?:also|on|by|for|de|par|pr|issue|the)\s+){0,2}",
     re.IGNORECASE,
 )
 """Matches what may stand between two items of one list, as in ``#3 (the first), #4 and #5``."""
-_OR = re.compile(r"\b(?:or|ou|soit)\b", re.IGNORECASE)
+_OR = compile_lazily(r"\b(?:or|ou|soit)\b", re.IGNORECASE)
 ONE_OF = r"\b(?:one of|either of|l['’]une? (?:des?|d['’]entre)|au choix|au moins une? des?)\b"
-_ONE_OF_BEFORE_ITEMS = re.compile(
+_ONE_OF_BEFORE_ITEMS = compile_lazily(
     rf"{ONE_OF}(?: (?:the|these|those|following|two|ces|deux|prs|issues|tickets)){{0,3}}[\s:]{{0,4}}\Z",
     re.IGNORECASE,
 )
-_NON_ITEM_ALTERNATIVE = re.compile(
+_NON_ITEM_ALTERNATIVE = compile_lazily(
     rf"{_REMARK},? \(?(?:or|ou) (?:(?:on|by|for|de|par) )?(?:d['’])?"
     r"(?:an?|some|something|another|any|similar|equivalent|its|une?|son|[ée]quivalent|autre|\w{2,20}ing)\b"
     r"(?![^.,;]{0,60}\b(?:will|won|fails|breaks)\b)",
@@ -42,17 +43,19 @@ _NON_ITEM_ALTERNATIVE = re.compile(
 """Matches an alternative that is not an item, as in ``#3 or a rewrite``, but not in ``needs #3, or the build
 breaks``.
 """
-_SINGULAR_VERB = re.compile(
+_SINGULAR_VERB = compile_lazily(
     r"\s+(?:is|isn['’]t|has|hasn['’]t|was|explains|describes|covers|shows|needs|does|adds|tracks|contains|lists"
     r"|est|n['’]est|a|explique|décrit|couvre|contient)\b",
     re.IGNORECASE,
 )
 """Matches a verb in the singular after an item, which shows that this item alone is its subject."""
-_WILL_FAIL = re.compile(r"\s(?:will|would|won['’]t|breaks|fails)\b", re.IGNORECASE)
+_WILL_FAIL = compile_lazily(r"\s(?:will|would|won['’]t|breaks|fails)\b", re.IGNORECASE)
 """Matches the predicted consequence after the second item of a sentence like ``needs #3, or #4 will break``."""
-_URL_INTO_ITEM = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])")
+_URL_INTO_ITEM = compile_lazily(
+    r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])"
+)
 """Matches the URL of a comment or a file within an item."""
-_VISIBLE_ITEM_NUMBER = re.compile(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
+_VISIBLE_ITEM_NUMBER = compile_lazily(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
 """Matches an item's number in visible text, as in ``#3``, ``GH-3`` or ``issues/3``."""
 
 

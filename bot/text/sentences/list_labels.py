@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.mentions import count_possible_mentions
 from bot.text.phrases import MEANS_BLOCKS, MEANS_DEPENDS_ON, VAGUE_LABELS
@@ -26,8 +27,8 @@ from bot.vocabulary import Relation
 MAX_LIST_LABEL_CHARS = 120
 """The maximum length, in code points, of a line that can be a label."""
 
-_ONE_OF_OR_EITHER = re.compile(rf"{ONE_OF}|\beither\b", re.IGNORECASE)
-_INFORMAL_LIST_MARKER = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
+_ONE_OF_OR_EITHER = compile_lazily(rf"{ONE_OF}|\beither\b", re.IGNORECASE)
+_INFORMAL_LIST_MARKER = compile_lazily(r"(?:\w{1,2}[).]|[•–])\s")
 """Matches the beginning of a list entry that Markdown does not recognise, such as ``a)`` or ``•``."""
 _MAX_LABEL_WORDS = 3
 """The maximum number of words in a label. A longer line is a sentence, and so is a line that points to its list."""
@@ -36,7 +37,7 @@ _LIST_POINTER_WORDS = frozenset(
 )
 _REQUIREMENT_WORDS = frozenset(("must", "first", "before"))
 """Words with which a line that begins like "Related work" still introduces blockers."""
-_NO_BLOCKERS = re.compile(
+_NO_BLOCKERS = compile_lazily(
     r"^(?:none|nothing|n / a|no|aucune?|rien|neant)(?: \w+){0,3}(?: [^\w:]|$)"
     r"|\b(?:no longer|no[nt]?|t|nothing|used to|previously|pas|plus)(?: an?| be| hard| strictly)* "
     r"(?:block|bloqu|required|needed)|\bne (?:nous )?bloqu"

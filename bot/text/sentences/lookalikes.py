@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from enum import IntEnum
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import (
     ITEM_KIND_PATTERN,
@@ -53,7 +54,7 @@ class ReferenceLookalike:
 _MASK_CHARACTER = "\x03"
 """The character that hides text which is already recognized, so that no later search matches it again."""
 _NAME = r"[\w.-]{1,100}"
-_REFERENCE_SHAPES = re.compile(
+_REFERENCE_SHAPES = compile_lazily(
     rf"""
       (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x03]+ )
     | (?P<code> \x01 (?:\#[0-9]+)? )
@@ -68,31 +69,31 @@ _REFERENCE_SHAPES = re.compile(
     """,
     re.VERBOSE,
 )
-_REFERENCE_SHAPE_HINT = re.compile(r"[#\x01]|![0-9]|-[1-9]|://|www\.")
+_REFERENCE_SHAPE_HINT = compile_lazily(r"[#\x01]|![0-9]|-[1-9]|://|www\.")
 """A quick test whether a search with ``_REFERENCE_SHAPES`` is worthwhile."""
-_NAME_AND_NUMBER = re.compile(
+_NAME_AND_NUMBER = compile_lazily(
     rf"(?<![\w./#-])(?P<name>{_NAME})(?:/| (?:{ITEM_KIND_PATTERN} )?(?:n[°o]\.? ?)?)"
     r"(?P<number>[1-9][0-9]{0,9})(?![\w%]|[.,-][0-9])"
 )
 """Matches a name and a number without ``#``, such as ``WAZAA 31``, ``WAZAA/31``, ``WAZAA PR 31`` or ``PR 31``."""
-_NUMBER_HINT = re.compile(r"[ /°o.][1-9]")
+_NUMBER_HINT = compile_lazily(r"[ /°o.][1-9]")
 """A quick test whether a search with ``_NAME_AND_NUMBER`` is worthwhile."""
-_RAW_REFERENCE_HINT = re.compile(
+_RAW_REFERENCE_HINT = compile_lazily(
     r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href"
 )
 """Matches anything in unparsed Markdown that may belong to a reference or a link."""
 _ITEM_KIND_WORDS = make_word_set("pr mr issue ticket")
-_REPOSITORY_LIKE_WORD = re.compile(
+_REPOSITORY_LIKE_WORD = compile_lazily(
     r"[A-Z][A-Z0-9_]{2,39}|[A-Z]?[a-z]{1,20}[A-Z]\w{1,30}|\w{1,39}[/_-][\w./-]{0,60}\w"
 )
 """Matches a word that is spelt like the name of a repository, and not like a word of the language."""
-_ITEM_URL = re.compile(
+_ITEM_URL = compile_lazily(
     r"/(?:issues?|pulls?|pull-?requests?|merge_requests|work_?items|discussions|commits?|changes?|reviews?|tickets?"
     r"|bugs?|browse|\+|c|r)/(?:[\w.-]{0,40}[0-9]|$)|/pull/|/issues/|show_bug|/D[0-9]+/?$"
     r"|//(?:[\w-]{1,40}[.-])?(?:reviews?|gerrit|bugs|crbug)\.[^/]{1,100}/(?:#/)?(?:q/|[0-9])",
     re.IGNORECASE,
 )
-_BRANCH_URL = re.compile(r"/(?:tree|compare|branch|branches)/")
+_BRANCH_URL = compile_lazily(r"/(?:tree|compare|branch|branches)/")
 _STANDARD_NAMES = make_word_set(
     "AES AGPL ANSI APACHE ARM ASCII AVX BASE BIP BLAKE BOLT BSD CC COVID CP CRC CVE CWE DDR EC ECMA ED EIP EN "
     "EPSG ERC ES FIPS GCC GHSA GLIBC GMT GPL GPT HMAC HTTP IEC IEEE INT IPV ISO JAVA JDK JEP JRE JSR KEM LATIN "

@@ -1,9 +1,9 @@
 """Finds the relation phrase before the items of a sentence, and decides whether the items are its direct object."""
 
-import re
 from collections.abc import Sequence
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_DEPENDS_ON, RELATION_LABELS, RELATION_PHRASES
 from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
 from bot.text.sentences.labels import look_up_relation_of_phrase, parse_relation_from_label_words
@@ -57,7 +57,7 @@ checkout``.
 _DISCUSSION_NOUNS = COMMENT_NOUNS | make_word_set("review discussion thread")
 """Nouns for the talk about an item. To be part of ``the #3 review`` is not to be part of the item."""
 _PARTLY_WORDS = make_word_set("partly partially partiellement part partie")
-_LATER = re.compile(r"later|in (?:an? |the )?(?:follow|later|next|another|separate|future)")
+_LATER = compile_lazily(r"later|in (?:an? |the )?(?:follow|later|next|another|separate|future)")
 _ALMOST_WORDS = make_word_set("partly partially mostly almost nearly half presque")
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from bot.text.bot_address import find_line_bounds
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.mentions import MentionInLine
 from bot.text.relations import DirectedRelation
@@ -19,19 +20,23 @@ from bot.vocabulary import Relation
 MAX_STACK_ENTRIES = 200
 """The greatest number of entries that a list may have and still be read as a stack."""
 
-_CURRENT_ENTRY_MARK = re.compile(
+_CURRENT_ENTRY_MARK = compile_lazily(
     r"👈|👉|⬅|←|◀|:point_left:|:arrow_left:|\A[_\s]{0,3}->|<-|\(this(?: one)?\)|\(current\)|you are here"
     r"|(?:\A|[(\[—–:-] ?)(?:this (?:pr|pull request)|cette pr)(?:[)\]]|\Z|\s[—–(-]|:)",
     re.IGNORECASE,
 )
-_TRUNK_BRANCH_LINE = re.compile(r"\W{0,9}(?:main|master|develop|dev|trunk)\W{0,9}(?:<!--.{0,40})?")
-_NEWEST_FIRST_HINT = re.compile(
+_TRUNK_BRANCH_LINE = compile_lazily(
+    r"\W{0,9}(?:main|master|develop|dev|trunk)\W{0,9}(?:<!--.{0,40})?"
+)
+_NEWEST_FIRST_HINT = compile_lazily(
     r"ghstack|oldest at (?:the )?bottom|newest (?:first|at (?:the )?top)|created (?:by|with) \[?(?:spr|sapling)"
     r"|^Stacked PRs:",
     re.IGNORECASE | re.MULTILINE,
 )
-_STACK_HINT = re.compile(r"\b(?:stack(?:ed)?|merge order|pile|ordre de fusion)\b", re.IGNORECASE)
-_NUMBERED_LIST_MARKER = re.compile(r"[0-9][.)]\s+(?:\[.\]\s+)?\Z")
+_STACK_HINT = compile_lazily(
+    r"\b(?:stack(?:ed)?|merge order|pile|ordre de fusion)\b", re.IGNORECASE
+)
+_NUMBERED_LIST_MARKER = compile_lazily(r"[0-9][.)]\s+(?:\[.\]\s+)?\Z")
 _CONTEXT_CODE_POINTS = 400
 """The number of code points before and after a list that are searched for the name of its tool, or other
 signs of a stack.

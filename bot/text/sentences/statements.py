@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.mention_roles import MentionRole, classify_mention_role
 from bot.text.phrases import (
     MEANS_BLOCKS,
@@ -27,33 +28,33 @@ from bot.vocabulary import Relation
 
 _MAX_WORDS_BEFORE_ITEM = 14
 """The greatest number of words that a list entry may have before its item."""
-_SHARED_STATEMENT_SEPARATOR = re.compile(
+_SHARED_STATEMENT_SEPARATOR = compile_lazily(
     r"\s*(?:(?:for|pour|[:—–-])\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?"
     r"|,? (?:and|et) (?:on |by |de )?(?:either|one of|soit) ",
     re.IGNORECASE,
 )
 """Matches what may stand between two lists that share a statement, as in ``#3 for the server and #4 for the app``."""
-_OPTIONAL_REMARK = re.compile(
+_OPTIONAL_REMARK = compile_lazily(
     r"\s?(?:[(—–:,-] ?|is )(?:optional|optionnel|facultati|soft\b|nice to have|related(?: only|\))"
     r"|no[nt][ -](?:an? )?(?:hard |strictly )?(?:block|bloqu|requir|needed|dependency))",
     re.IGNORECASE,
 )
 """Matches a remark after an entry's item that says that the item is not required, as in ``#3 (optional)``."""
-_NONE_WITH_EXCEPTION = re.compile(
+_NONE_WITH_EXCEPTION = compile_lazily(
     r"[\w/. ]{1,14}, ?|[^()]{1,40} (?:than|but|except|que|sauf) (?:for |on |pr )?", re.IGNORECASE
 )
 """Matches the start of a value that begins like "none" and still names an item: ``N/A, #5``, ``no other PR
 than #5``.
 """
-_VERB_AFTER_ITEM = re.compile(
+_VERB_AFTER_ITEM = compile_lazily(
     r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE
 )
-_PLACEHOLDER = re.compile(r"#[A-Za-z_?]*")
+_PLACEHOLDER = compile_lazily(r"#[A-Za-z_?]*")
 _CHANGELOG_WORDS = make_word_set("bump bumps bumped updated upgraded downgraded pinned added")
 """Words that begin an entry of a changelog."""
 _LABEL_PREPOSITIONS = make_word_set("by with to for of before par avec a pour de avant")
-_UNCLOSED_BRACKET = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
-_NEGATION_BEFORE_ITEM = re.compile(
+_UNCLOSED_BRACKET = compile_lazily(r"\s{0,9}\([^()]{0,200}\Z")
+_NEGATION_BEFORE_ITEM = compile_lazily(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
     re.IGNORECASE,
 )

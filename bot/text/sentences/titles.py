@@ -2,17 +2,18 @@
 
 import re
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words, strip_accents
 
 _DISCUSSION_WORDS = (
     "rfc|request for comments|discussion|discuss|brainstorm(?:ing)?|debat|a discuter"
 )
-_DISCUSSION_TAG = re.compile(
+_DISCUSSION_TAG = compile_lazily(
     rf"^\W*(?:\[[^]]*\] ?)?(?:{_DISCUSSION_WORDS}) ?(?::|[—–-] )|(?:\[|(?<!\w)\()(?:{_DISCUSSION_WORDS})[)\]]",
     re.IGNORECASE,
 )
 """Matches "RFC: ..." and "[Discussion]", but not "Follow RFC 3339" or "Discussion page is slow"."""
-_DASHBOARD_TITLE = re.compile(
+_DASHBOARD_TITLE = compile_lazily(
     r"\W*(?:(?!(?:the|in|on|of|to|for|fix) )\w+ ){0,2}"
     r"(?:dashboard|digest|tracker|backlog|leaderboard|tableau de bord(?: des? \w+)?"
     r"|(?:daily|weekly|monthly) (?:\w+ ){0,2}(?:report|status|summary|metrics)"

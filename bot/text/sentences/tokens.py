@@ -2,12 +2,12 @@
 items becomes one token.
 """
 
-import re
 import unicodedata
 from collections.abc import Container, Sequence
 from enum import Enum
 
 from bot.frozen import dataclass
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import strip_accents
 
 # Markers are white space, so no text can spell one: ``_TOKEN`` skips white space, and folding adds only blanks.
@@ -15,7 +15,7 @@ ITEM = "\t"
 """The placeholder word that stands for a group of items among the tokens of a line."""
 NEW_LINE = "\n"
 
-_TOKEN = re.compile(r":[a-z0-9_+-]{2,}:|[^\W_]+|[^\w\s]")
+_TOKEN = compile_lazily(r":[a-z0-9_+-]{2,}:|[^\W_]+|[^\w\s]")
 _HYPHENS_AND_APOSTROPHES = frozenset("-\u2010\u2011\u2012\u2013'’")
 """Characters that only separate two words when they stand between letters, as in ``sub-task`` and ``l'épopée``."""
 _IGNORED_CHARACTERS = frozenset("*_`~\x00\x02")

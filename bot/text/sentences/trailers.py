@@ -10,6 +10,7 @@ from itertools import zip_longest
 
 from bot.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.phrases import (
     MEANS_BLOCKS,
@@ -23,24 +24,24 @@ from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.misspelled import match_misspelled_phrase
 
 _LABEL_WORDS = r"(?P<label>[^\W\d_][\w '’\u00a0\u202f\u2010-\u2015-]{2,47}(?:\(e?s\))?) ?"
-_LABEL = re.compile(
+_LABEL = compile_lazily(
     rf"(?:\A|[.!?;]\s|[|·•\x02])(?::\w{{2,30}}:|[^\w\"“«'(\x01]){{0,8}}"
     rf"{_LABEL_WORDS}[:：](?!//)"
 )
-_LABEL_CELL = re.compile(rf"\W{{0,8}}{_LABEL_WORDS}[:：]?")
-_LABEL_FILLER = re.compile(
+_LABEL_CELL = compile_lazily(rf"\W{{0,8}}{_LABEL_WORDS}[:：]?")
+_LABEL_FILLER = compile_lazily(
     r"^(?:(?:this|cette|ce) (?:(?:pr|mr|pull request|issue|change|ticket) )?(?:is |est )?)?(?:currently |still )?"
     r"|(?:(?<!blocked)(?<!waiting) (?:prs?|pull requests?|issues?|tickets?))?(?:\(e?s\))?$"
 )
 """Matches the words at the start and end of a label that do not change its meaning, such as ``this PR is``."""
-_VALUE_END_OR_BRACKET = re.compile(
+_VALUE_END_OR_BRACKET = compile_lazily(
     r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]"
 )
-_LIST_MARKER = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
+_LIST_MARKER = compile_lazily(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
 """Matches the marker of a list entry without a checkbox."""
-_LINE_BREAK = re.compile(r" *\r?\n *")
-_BLANK = re.compile(r"[\s\x00\x02]*")
-_NONE_VALUE = re.compile(
+_LINE_BREAK = compile_lazily(r" *\r?\n *")
+_BLANK = compile_lazily(r"[\s\x00\x02]*")
+_NONE_VALUE = compile_lazily(
     r"""[\W_]*\Z | [\W_]{0,9} (?:
         (?:nobody|no\ one|personne
           |none|nothing|n/a|n\.a|not\ applicable|aucune?|rien|n[ée]ant|sans\ objet|s/o|s\.o)(?![\w-])

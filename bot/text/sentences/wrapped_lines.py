@@ -5,12 +5,12 @@ Two such lines are read as one. All other lines stay apart, since GitHub shows t
 sentences with a line break.
 """
 
-import re
 from collections.abc import Sequence
 from itertools import pairwise
 
 from bot.frozen import replace
 from bot.text.bot_address import is_addressed_to_bot
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, HyperlinkInLine, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineKind
 from bot.text.phrases import AMBIGUOUS_PHRASES, MEANS_DEPENDS_ON, RELATION_PHRASES
@@ -34,10 +34,10 @@ _LINE_TAIL_CODE_POINTS = 200
 """The number of code points at the end of a line that are examined."""
 _MAX_LINES_ABOVE = 4
 """The number of lines above the items in which their sentence is examined."""
-_REST_OF_QUESTION = re.compile(r"(?: ?\r?\n[^.!?;\r\n]{1,200}){1,4}\?")
+_REST_OF_QUESTION = compile_lazily(r"(?: ?\r?\n[^.!?;\r\n]{1,200}){1,4}\?")
 """Matches the rest of a question on the next lines."""
-_LINE_BREAK = re.compile(r" ?\r?\n[ \t>]*")
-_CAPITALIZED_WORD = re.compile(r"[A-ZÀ-Ý][a-zà-ÿ]")
+_LINE_BREAK = compile_lazily(r" ?\r?\n[ \t>]*")
+_CAPITALIZED_WORD = compile_lazily(r"[A-ZÀ-Ý][a-zà-ÿ]")
 _DEPENDENCY_PHRASE_WORDS = frozenset(
     word
     for phrase, means in RELATION_PHRASES.items()

@@ -11,12 +11,13 @@ from bot.features.drafts.research.citation import parse_citation
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.paper_library import ARXIV_ID, DOI, split_normalized_words
 from bot.text.bot_address import strip_hidden_characters
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import normalize_newlines
 
 MAX_CITATION_CHARS = 600
 """The maximum length of an entry that is parsed as a citation, in code points. In a longer one only ids count."""
 
-_IGNORED_MARKUP = re.compile(
+_IGNORED_MARKUP = compile_lazily(
     r"^[ \t>]*+(?P<fence>`{3,}+(?!.*`)|~{3,}+)(?s:.*?)(?:^[ \t>]*+(?P=fence).*|\Z)"
     r"|(?P<code>(?<!`)(?P<ticks>`++).{1,600}?(?<!`)(?P=ticks)(?!`))"
     r"|<!--(?s:.*?)(?:-->|\Z)|!\[[^\[\]\n]*\]\([^()\n]*\)|<img\b[^<>]*>",
@@ -26,19 +27,19 @@ _IGNORED_MARKUP = re.compile(
 
 It also matches inline code as the group ``code``, which stays, so that none of the others begins inside it.
 """
-_HEADING_UNDERLINE = re.compile(r"=+|--+")
-_ISSUE_REFERENCE = re.compile(r"[\w./-]*#\d+\b|https://github\.com/\S+/(?:issues|pull)/\d")
-_URL = re.compile(r"<?https?://(?:[^\s()]|\(\w*\))*")
-_URL_VIEW_SUFFIX = re.compile(
+_HEADING_UNDERLINE = compile_lazily(r"=+|--+")
+_ISSUE_REFERENCE = compile_lazily(r"[\w./-]*#\d+\b|https://github\.com/\S+/(?:issues|pull)/\d")
+_URL = compile_lazily(r"<?https?://(?:[^\s()]|\(\w*\))*")
+_URL_VIEW_SUFFIX = compile_lazily(
     r"(?:[/.](?:full(?:text|-text)?|abstract|e?pdf|html|meta)){1,3}(?=/?(?:[?#]|\W{0,9}$))"
 )
-_BIORXIV_VERSION = re.compile(r"(10\.1101/[\d.]+)v\d+")
-_BULLET = re.compile(r"(?:(?:[-*+]|\d{1,3}[.)]|\[\^?\w{1,8}\]:?|\[ \])\s+|[|>]\s*)+")
-_HEADING = re.compile(r"(#{1,6})\s.*|\*\*[^*]{1,40}\*\* ?:?|[^\W\d][\w ]{1,30}:")
-_PAPERS_HEADING_WORD = re.compile(
+_BIORXIV_VERSION = compile_lazily(r"(10\.1101/[\d.]+)v\d+")
+_BULLET = compile_lazily(r"(?:(?:[-*+]|\d{1,3}[.)]|\[\^?\w{1,8}\]:?|\[ \])\s+|[|>]\s*)+")
+_HEADING = compile_lazily(r"(#{1,6})\s.*|\*\*[^*]{1,40}\*\* ?:?|[^\W\d][\w ]{1,30}:")
+_PAPERS_HEADING_WORD = compile_lazily(
     r"\b(?:references?|bibliogra\w+|papers?|articles|publications|litt?erature|reading|lectures|sources|cited)\b"
 )
-_TOOLS_HEADING_WORD = re.compile(
+_TOOLS_HEADING_WORD = compile_lazily(
     r"\b(?:implementations?|tools|outils|libraries|bibliotheques|software|api)\b"
 )
 _ARXIV_SUBJECT_CLASS = r"(?:\.[a-z-]{2,18})?"
@@ -47,14 +48,14 @@ _ARXIV_ARCHIVES = (
     "astro-ph|cond-mat|cs|gr-qc|hep-(?:ex|lat|ph|th)|math|"
     "math-ph|nlin|nucl-(?:ex|th)|physics|q-bio|quant-ph"
 )
-_PAPER_ID = re.compile(
+_PAPER_ID = compile_lazily(
     rf"(?:10\.48550/)?arxiv(?:\.org/(?:abs|pdf|html)/|[:. ] ?)"
     rf"(?P<arxiv>{ARXIV_ID.pattern}|[a-z-]{{2,10}}{_ARXIV_SUBJECT_CLASS}/[0-9]{{7}})(?:v\d+)?"
     rf"|(?<![\w/.-])(?P<old>(?:{_ARXIV_ARCHIVES}){_ARXIV_SUBJECT_CLASS}/[09][0-9](?:0[1-9]|1[0-2])[0-9]{{3}})(?:v\d+)?\b"
     r"|(?:doi: ?)?(?<![\w.])(?P<doi>10\.\d{4,9}/(?:[\w.;:/+-]|\([\w.-]*\)|<\d[\w:.-]*>)*[^\W_])",
     re.IGNORECASE,
 )
-_SCHOLARLY_AUTHORS = re.compile(r"\bet al\b|\w, [A-Z]\.|\b[A-Z]\. [A-Z]\w")
+_SCHOLARLY_AUTHORS = compile_lazily(r"\bet al\b|\w, [A-Z]\.|\b[A-Z]\. [A-Z]\w")
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,17 +6,19 @@ It finds runs of words, spans of code, paths, and names such as ``fee_rate``. It
 import re
 from collections.abc import Iterable, Iterator
 
+from bot.text.lazy_pattern import compile_lazily
+
 MIN_QUOTE_WORDS = 6
 """The number of consecutive words that count as a quote."""
 MIN_CODE_QUOTE_WORDS = 3
 """The number of words that count as a quote if they are a span of code or a whole line."""
 
-_WORD = re.compile(r"\w+")
-_IDENTIFIER = re.compile(r"\b(?=\w{6})\w*(?:[^\W_]_[^\W_]|[a-z][A-Z])\w*|\b(?=\w*\d)\w{10,}")
-_FILE_PATH = re.compile(r"[\w-]+(?:/[\w.-]+)+\.[A-Za-z]\w*")
-_CODE_SPAN = re.compile(r"`([^`\n]+)`")
-_FENCED_BLOCK = re.compile(r"(```+|~~~+).*?(?:\1|\Z)", re.DOTALL)
-_CODE_PUNCTUATION = re.compile(r"[=(\[{]")
+_WORD = compile_lazily(r"\w+")
+_IDENTIFIER = compile_lazily(r"\b(?=\w{6})\w*(?:[^\W_]_[^\W_]|[a-z][A-Z])\w*|\b(?=\w*\d)\w{10,}")
+_FILE_PATH = compile_lazily(r"[\w-]+(?:/[\w.-]+)+\.[A-Za-z]\w*")
+_CODE_SPAN = compile_lazily(r"`([^`\n]+)`")
+_FENCED_BLOCK = compile_lazily(r"(```+|~~~+).*?(?:\1|\Z)", re.DOTALL)
+_CODE_PUNCTUATION = compile_lazily(r"[=(\[{]")
 
 
 class PrivateCodeDetector:

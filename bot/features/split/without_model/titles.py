@@ -5,19 +5,22 @@ from itertools import pairwise
 
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.text.escape import format_inline_code
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import truncate_line
 from bot.text.plan.details import SourceExcerpt
 
 MAX_TITLE_PREFIX_CHARS = 50
 """The most code points of a title's prefix, which names the line or heading that the line stands under."""
-_CODE_SPAN = re.compile(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
-_MENTION_SIGN = re.compile(r"(?<![^\s(])@(?=[A-Za-z0-9-]++(?!/))")
-_WORD = re.compile(r"\S*[^\s.,;]")
-_MARKUP = re.compile(r"(?<![A-Za-z0-9])@\w|<[\w/!?]|`|\][(:]|://|\bwww\.")
-_ISSUE_REFERENCE = re.compile(r"#[0-9]|\bGH-[0-9]")
-_MARKUP_OR_REFERENCE = re.compile(f"{_MARKUP.pattern}|{_ISSUE_REFERENCE.pattern}")
+_CODE_SPAN = compile_lazily(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
+_MENTION_SIGN = compile_lazily(r"(?<![^\s(])@(?=[A-Za-z0-9-]++(?!/))")
+_WORD = compile_lazily(r"\S*[^\s.,;]")
+_MARKUP = compile_lazily(r"(?<![A-Za-z0-9])@\w|<[\w/!?]|`|\][(:]|://|\bwww\.")
+_ISSUE_REFERENCE = compile_lazily(r"#[0-9]|\bGH-[0-9]")
+_MARKUP_OR_REFERENCE = compile_lazily(f"{_MARKUP.pattern}|{_ISSUE_REFERENCE.pattern}")
 """Matches markup and issue references, for places where ``#12`` would mean something other than in the plan."""
-_MARKUP_IN_BODY = re.compile(rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?\w+;|\b_|^[>#\[]")
+_MARKUP_IN_BODY = compile_lazily(
+    rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?\w+;|\b_|^[>#\[]"
+)
 """Matches the words to escape in a body, where a word could also be a command or Markdown, or create a link."""
 
 
