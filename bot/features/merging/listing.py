@@ -21,7 +21,7 @@ from bot.orchestrator.say.merge_ordering import (
     list_contributing_items,
 )
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
 from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, ItemState
 from bot.work.graph import find_reachable
@@ -63,6 +63,7 @@ class MergeListing:
                 pull,
                 remote_pull.head_commit,
                 remote_pull.base_name,
+                ready_at=Instant(0) if remote_pull.draft else ALREADY_READY,
                 is_for_side_branch=remote_pull.is_for_side_branch,
             )
             for pull, remote_pull in self.pulls.items()

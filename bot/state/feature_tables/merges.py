@@ -8,6 +8,9 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId
 
+ALREADY_READY = Instant(1)
+"""The ``ready_at`` of a pull request that was no draft when its merge was requested."""
+
 
 class MergeStage(StrEnum):
     """The progress of one pull request in a request to merge. Each member after ``MERGED`` says why it was
@@ -46,7 +49,7 @@ class PinnedPull:
     """The name of the base branch that the requester could see."""
     stage: MergeStage = MergeStage.WAITING
     ready_at: Instant = Instant(0)
-    """When ecos marked the pull request as ready for review, if it was a draft."""
+    """When ecos marked the draft as ready for review. It is 0 until then, and ``ALREADY_READY`` for no draft."""
     is_for_side_branch: bool = False
     """Whether ``base`` is not the default branch, so that the merge finishes no work."""
 
