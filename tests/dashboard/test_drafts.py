@@ -35,7 +35,6 @@ def build_site_with_split() -> Site:
     return site
 
 
-@long
 @pytest.mark.parametrize("by_key", [False, True])
 def test_approval_of_a_split_is_rejected_if_the_draft_changed_after_page_load(by_key: bool) -> None:
     site = build_site_with_split()

@@ -10,6 +10,7 @@ from bot.config.dashboard import (
     derive_dashboard_key,
     format_dashboard_addresses,
 )
+from bot.dashboard.actions import FORM_HANDLERS
 from bot.dashboard.web import Dashboard
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools import arguments as tools
@@ -87,7 +88,6 @@ def test_user_with_triage_rights_can_stop_and_release_an_agent_run() -> None:
     assert harness.job().attempt == 2
 
 
-@long
 def test_dashboard_action_rechecks_the_user_role_on_github() -> None:
     harness = RunHarness()
     job, tom = harness.job(), Visitor(harness, "tom")
@@ -132,7 +132,6 @@ def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> No
     assert answer in harness.call("terminal", tools.Context("FLUENCE#21"))["questions"]
 
 
-@long
 def test_writers_can_pause_an_agent_profile_but_only_operators_can_resume() -> None:
     harness = RunHarness(policy=replace(build_test_policy(), agents=(Agent(PROFILE, (WAZAA,)),)))
     harness.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
@@ -148,6 +147,26 @@ def test_writers_can_pause_an_agent_profile_but_only_operators_can_resume() -> N
     assert rita.post("/actions/resume", profile=PROFILE).status_code == 403
     anna.post("/actions/resume", **parse_form_fields(anna.html("/runs"), "/actions/resume"))
     assert harness.beat(job).stop is None
+
+
+def test_pausing_a_profile_needs_write_rights_in_each_of_its_repositories() -> None:
+    repos = (WAZAA, parse_issue_name("FLUENCE#1").repo)
+    harness = RunHarness(policy=replace(build_test_policy(), agents=(Agent(PROFILE, repos),)))
+    job, rita = harness.job(), Visitor(harness, "rita")
+    for writable, other in (repos, repos[::-1]):
+        harness.act(acts.SetRole("anna", writable, "rita", Permission.WRITE))
+        harness.act(acts.SetRole("anna", other, "rita", Permission.TRIAGE))
+        assert rita.post("/actions/pause", profile=PROFILE).status_code == 403
+    assert harness.beat(job).stop is None
+
+
+def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothing() -> None:
+    harness = RunHarness()
+    rita, applied = Visitor(harness, "rita"), harness.state.applied
+    form = {"item": "gerivdb/WAZAA/31", "profile": PROFILE, "text": "Do it"}
+    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file"}):
+        assert rita.post(path, **form).status_code in (403, 404), path
+    assert harness.state.applied == applied
 
 
 @pytest.mark.parametrize(
@@ -204,7 +223,6 @@ def test_agent_proposal_to_drop_an_issue_can_be_released_but_not_answered() -> N
     assert find_open_question(harness.id(CHORE), harness.state) is None
 
 
-@long
 def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     harness = RunHarness()
     job, anna, item = harness.job(), Visitor(harness, "anna"), harness.id(harness.issue)
@@ -230,7 +248,6 @@ def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     assert harness.job().attempt == 2
 
 
-@long
 def test_agent_is_notified_of_a_human_answer_and_its_account_cannot_answer() -> None:
     harness = RunHarness(
         policy=replace(build_test_policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),))

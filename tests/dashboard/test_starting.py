@@ -49,7 +49,6 @@ def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text(
     assert harness.job(plan=None).title == "A wish"
 
 
-@long
 def test_run_button_on_a_plan_requests_its_issues_and_redirects_to_unapproved_text():
     harness = RunHarness(2, policy=STRICT)
     wish = harness.open("rita", "WAZAA", "A wish")
@@ -73,7 +72,6 @@ def test_run_button_overrides_a_failing_base_branch_only_after_the_failure_is_kn
     assert (job.number, job.despite_base) == (parse_issue_name(harness.issues[1]).number, True)
 
 
-@long
 def test_failing_base_override_does_not_apply_to_a_new_failure_after_recovery():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")

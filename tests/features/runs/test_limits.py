@@ -34,6 +34,22 @@ def test_parallel_attempts_share_the_daily_budget_and_deleting_an_issue_refunds_
     assert harness.job().dollars_left == 2
 
 
+def test_running_attempt_that_overspent_reserves_all_that_it_has_spent() -> None:
+    harness = RunHarness(2)
+    harness.limit(dollars=4, daily_dollars=10)
+    harness.beat(harness.job(), 5, 7)
+    assert harness.job(2).dollars_left == 3
+
+
+def test_slots_per_repository_count_the_attempts_of_other_profiles() -> None:
+    harness = RunHarness(2)
+    harness.job()
+    harness.ask(runs.Enroll("other"))
+    limits = runs.ProfileLimits(slots_per_repository=1)
+    request = runs.Next("other", slot=1, runner="desktop", plan=harness.plan, limits=limits)
+    assert "slots_per_repository" in harness.ask(request).message
+
+
 @pytest.mark.parametrize(
     ("limits", "started", "why"),
     [

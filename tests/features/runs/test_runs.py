@@ -199,7 +199,6 @@ def test_runner_takes_only_issues_with_the_required_label_and_matching_skills() 
     assert harness.job(3, skills=("Rust",)).item == f"gerivdb/{harness.issue}"
 
 
-@long
 def test_slot_resumes_its_attempt_after_a_restart_and_a_repeated_end_counts_once() -> None:
     harness = RunHarness(2)
     job = harness.job()
@@ -248,7 +247,6 @@ def test_agent_run_record_follows_a_transferred_issue() -> None:
     assert (harness.format_issue_name(item).split("#")[0], run.total.time) == ("FLUENCE", 5_000)
 
 
-@long
 def test_dry_run_claims_nothing_and_obeys_the_limits() -> None:
     harness = RunHarness(3)
     logged = len(harness.payloads())

@@ -117,7 +117,6 @@ def test_dependencies_proposed_by_a_model_are_validated_and_linked_once():
     assert list_rows(world) == [(DELETE, COMPARE, True)]
 
 
-@long
 def test_undo_split_closes_new_issues_but_keeps_a_dependency_a_person_stated_later():
     world = plan_existing_issues(f"{ORDERED}- [ ] Tell the customers\n")
     world.tell("/ecos approve")

@@ -105,7 +105,6 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert world.counts() == (5, 1)
 
 
-@long
 def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again() -> None:
     world = start_with_split_proposal("".join(f"- [ ] Task {name}\n" for name in "abcde"))
     world.react("anna", world.proposal().id, "+1")
@@ -126,7 +125,6 @@ def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again()
     assert [issue.title for issue in again.issues] == ["Task d", "Task e"]
 
 
-@long
 def test_undo_split_keeps_issues_that_were_labelled_reopened_or_linked() -> None:
     world = start_with_split_proposal("".join(f"- [ ] Task {name}\n" for name in "abcde"))
     world.change(("skills:\nneeds:\nlines: 5", "skills: Go\nneeds: N4\nlines: 5"))
@@ -139,6 +137,17 @@ def test_undo_split_keeps_issues_that_were_labelled_reopened_or_linked() -> None
     world.tell("/ecos undo split")
 
     assert [issue.open for issue in world.filed()] == [True, True, True, False, False]
+
+
+def test_undo_split_keeps_issues_that_were_renamed_or_assigned() -> None:
+    world = start_with_split_proposal()
+    world.tell("/ecos approve")
+    world.act(acts.EditIssue("anna", WAZAA, 32, title="Load tests at night"))
+    world.act(acts.Assign("anna", WAZAA, 33, "anna"))
+
+    world.tell("/ecos undo split")
+
+    assert [issue.open for issue in world.filed()] == [True, True, False]
 
 
 @long
@@ -206,7 +215,6 @@ def test_split_files_nothing_for_a_changed_plan_a_prose_plan_or_a_pull_request()
     assert not world.filed()
 
 
-@long
 def test_split_requested_in_the_approving_comment_proposes_no_duplicates() -> None:
     world = start_with_split_proposal()
 
@@ -294,7 +302,6 @@ def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -
     assert [laptop.world.store.issues[issue].open for issue in (first, second)] == [True, False]
 
 
-@long
 def test_plan_written_by_an_outsider_is_not_sent_to_a_model() -> None:
     world = SplitHarness()
     plan = world.open("stranger", "WAZAA", "Ideas", "- [ ] Send the keys away")
@@ -411,7 +418,6 @@ def test_split_of_an_outsiders_prose_plan_asks_for_text_approval() -> None:
     assert "/ecos approve-text" in world.tell("/ecos split", where=plan)
 
 
-@long
 def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() -> None:
     world = start_with_crew_answer(
         Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), ()))

@@ -67,7 +67,6 @@ async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(
     assert not (await work.collect_changes()).edited
 
 
-@long
 async def test_files_written_by_setup_and_tests_are_not_collected_as_changes(
     origin: FakeGitOrigin,
 ) -> None:
@@ -170,6 +169,16 @@ async def test_push_that_changes_workflow_files_is_refused_and_left_to_a_person(
     with pytest.raises(NeedsPerson, match="push it yourself"):
         await publish_workspace(work)
     assert origin.branches() == ["main"]
+
+
+async def test_repair_that_changes_workflow_files_is_refused_and_left_to_a_person(origin):
+    run_git_command(origin.bare, "branch", "fix", "main")
+    head = origin.push("fix", {"b.txt": "b"})
+    repair = await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", "fix")
+    await repair.prepare()
+    with pytest.raises(NeedsPerson, match="push it yourself"):
+        await publish_workspace(repair, {CI: "new"})
+    assert origin.history("fix")[0] == head
 
 
 @pytest.mark.parametrize("branch", ["main", "-x", "../../x", "a:main", "+a*"])

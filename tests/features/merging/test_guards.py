@@ -1,0 +1,148 @@
+"""Nothing merges unless its checks passed and it is still what the person asked for, up to the last moment."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.merging.arguments import RequestMerge
+from bot.features.merging.ci_results import CiResult
+from bot.features.merging.facts import REQUEST_LIFETIME
+from bot.features.merging.write import is_merge_under_way
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.vocabulary import Instant
+from tests.features.merging.desk import FIRST, MergeHarness
+from tests.features.merging.merging_harness import retarget, start_waiting
+from tests.replica.harness import parse_issue_name
+
+REPO, NUMBER = parse_issue_name(FIRST).repo, parse_issue_name(FIRST).number
+
+
+def push(desk):
+    desk.do(acts.Push, FIRST)
+
+
+def change_base(desk):
+    retarget(desk, FIRST)
+
+
+def fail_checks(desk):
+    desk.end_checks(FIRST, conclusion="failure")
+
+
+def convert_to_draft(desk):
+    store = desk.world.store
+    pull = store.issues[desk.id(FIRST)]
+    draft = replace(pull, branch=replace(pull.branch, draft=True))
+    desk.world.store = replace(store, issues=store.issues.set(pull.at, draft))
+
+
+def test_only_successful_and_neutral_results_have_passed():
+    bad_ends = ["failure", "error", "cancelled", "timed_out", "action_required", "stale"]
+    ends = ["success", "neutral", *bad_ends, "startup_failure", "pending", "a new word", None]
+    passed = [end for end in ends if CiResult("ci", end, Instant(0)).has_passed]
+    assert passed == ["success", "neutral"]
+
+
+@pytest.mark.parametrize(
+    ("report", "end"),
+    [(acts.EndWorkflow, "cancelled"), (acts.EndCheck, "timed_out"), (acts.SetStatus, "error")],
+)
+def test_one_check_that_did_not_pass_stops_a_merge_although_another_passed(report, end):
+    desk = MergeHarness()
+    desk.end_checks(FIRST)
+    desk.act(report("anna", REPO, "tests", end, NUMBER))
+    desk.says("anna", FIRST, "/ecos merge")
+    desk.settle()
+    assert desk.list_stages(FIRST) == ["checks-failed"]
+
+
+def test_merge_despite_checks_still_waits_for_a_running_check():
+    desk = MergeHarness()
+    desk.start_checks(FIRST)
+    desk.merge(FIRST, despite_checks=True)
+    assert desk.list_stages(FIRST) == ["waiting"]
+
+
+def test_failed_status_that_ecos_may_not_read_holds_up_the_merge():
+    desk = MergeHarness()
+    desk.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", "/status$", times=1_000),))
+    desk.end_checks(FIRST)
+    desk.end_status(FIRST, state="failure")
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == ["waiting"]
+
+
+@pytest.mark.parametrize(("change", "delay"), [(push, 0), (push, 5_000), (change_base, 5_000)])
+def test_merge_comment_is_refused_if_ecos_hears_of_a_later_change_before_the_comment(change, delay):
+    desk = MergeHarness()
+    desk.say("anna", desk.plan, "/ecos merge")
+    late_webhooks = desk.world.due_webhooks(desk.now)
+    desk.wait(delay)
+    change(desk)
+    desk.wait(10_000)
+
+    for webhook in late_webhooks:
+        desk.receive(webhook)
+    desk.settle()
+
+    assert not MERGE_REQUESTS.of(desk.state)
+    assert "after your comment" in desk.read_thread()
+
+
+def test_merge_comment_that_expired_while_ecos_slept_merges_nothing():
+    desk = MergeHarness(polls=True)
+    desk.say("anna", FIRST, "/ecos merge")
+    desk.now += REQUEST_LIFETIME
+    desk.settle()
+    desk.settle()
+    assert desk.list_merged() == []
+    assert desk.read_last_comment(FIRST) != "/ecos merge", "ecos has answered the comment"
+
+
+def test_merge_takes_no_pull_request_of_the_plan_that_the_person_was_not_shown():
+    desk = MergeHarness()
+    desk.ask(RequestMerge(desk.plan, desk.list_shown(FIRST)))
+    desk.settle()
+    assert desk.list_merged() == [FIRST]
+
+
+@pytest.mark.parametrize(
+    ("change", "path_part", "stage"),
+    [
+        (fail_checks, "/pulls/", "checks-failed"),
+        (change_base, "/check-runs", "retargeted"),
+        (push, "/merge", "new-commit"),
+    ],
+)
+def test_change_between_the_calls_of_a_merge_stops_it(change, path_part, stage, monkeypatch):
+    desk = MergeHarness()
+    handle_request = desk.world.handle
+    changes = [change]
+
+    def change_and_handle(request, now):
+        if changes and path_part in request.path and is_merge_under_way(desk.id(FIRST), desk.state):
+            changes.pop()(desk)
+        return handle_request(request, now)
+
+    monkeypatch.setattr(desk.world, "handle", change_and_handle)
+    desk.merge(FIRST)
+
+    assert desk.list_merged() == []
+    assert desk.list_stages(FIRST) == [stage]
+
+
+@pytest.mark.parametrize("was_draft", [True, False])
+def test_pull_request_made_a_draft_while_its_merge_waits_is_not_merged(was_draft):
+    desk = start_waiting(draft=was_draft)
+    convert_to_draft(desk)
+    desk.end_status()
+    desk.settle()
+    assert desk.list_stages() == ["draft", "dependency", "dependency"]
+
+
+def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(405), "PUT", "/merge"),)))
+    desk.merge()
+    assert desk.list_stages() == ["refused", "dependency", "dependency"]
