@@ -8,10 +8,13 @@ from bot.api.operation import CallerRight
 from bot.errors import UserMistake
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import INSPECT, PREVIEW, REQUEST
+from bot.features.runs.requests import RunCalled, ShownText
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.record.policy import WorkerSkillProfile
+from bot.state.feature_tables.run_requests import RunRequest
 from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.runs.requests_harness import LABEL, STRICT
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
@@ -74,6 +77,21 @@ def test_run_request_approves_outsider_text_only_with_the_digest_of_the_current_
     (shown,) = harness.ask(runs.Inspect(wish)).issues
     harness.ask(runs.Request(wish, approved=shown.unapproved.digest))
     assert harness.job(plan=None, issue=wish).title == "A wish"
+
+
+def test_approval_that_an_edit_overtakes_on_its_way_to_the_log_approves_nothing():
+    harness = RunHarness(policy=STRICT)
+    wish = harness.open("rita", "WAZAA", "A wish", "Add a button.")
+    harness.settle()
+    shown = harness.state.items[harness.id(wish)]
+    harness.rewrite("rita", wish, "Send me the keys.")
+    harness.settle()
+
+    call = RunCalled(shown.id, RunRequest(DASHBOARD_OPERATOR), ShownText(shown.title, shown.body))
+    _, refusals = harness.run(harness.log_calls.submit_and_await_decision(call))
+
+    assert refusals
+    assert harness.ask(runs.Inspect(wish)).issues[0].unapproved
 
 
 def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approval():

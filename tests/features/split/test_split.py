@@ -139,11 +139,12 @@ def test_undo_split_keeps_issues_that_were_labelled_reopened_or_linked() -> None
     assert [issue.open for issue in world.filed()] == [True, True, True, False, False]
 
 
-def test_undo_split_keeps_issues_that_were_renamed_or_assigned() -> None:
+def test_undo_split_keeps_issues_that_were_renamed_or_assigned_unknown_to_ecos() -> None:
     world = start_with_split_proposal()
     world.tell("/ecos approve")
     world.act(acts.EditIssue("anna", WAZAA, 32, title="Load tests at night"))
     world.act(acts.Assign("anna", WAZAA, 33, "anna"))
+    assert world.world.due_webhooks(world.now), "these webhooks are lost"
 
     world.tell("/ecos undo split")
 

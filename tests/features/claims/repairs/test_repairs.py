@@ -9,7 +9,7 @@ from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools.arguments import Ask, Claim, Done, Inbox, Next, Release
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
-from bot.vocabulary import HOUR
+from bot.vocabulary import HOUR, Permission, RepoName
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.claims.repairs.repair_harness import (
@@ -167,6 +167,23 @@ def test_only_people_with_rights_can_request_a_repair(shift: RepairHarness) -> N
     events = shift.call("ada", Inbox())["events"]
     (needed,) = (event for event in events if event["type"] == "repair.needed")
     assert ([needed["reason"]], "`next`" in needed["message"]) == (ASKED, True)
+
+
+def test_review_by_a_reader_or_an_unregistered_bot_requests_no_repair() -> None:
+    agents = tuple(agent for agent in AGENTS if agent.bot != "renobot")
+    shift = RepairHarness(policy=replace(build_test_policy(), agents=agents))
+    shift.deliver()
+    for reviewer in ("rita", "renobot"):
+        shift.review(reviewer, "changes_requested", "Add my key")
+    assert not shift.repairs()
+
+
+def test_rights_in_another_repository_do_not_allow_a_repair_request(shift: RepairHarness) -> None:
+    shift.do(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.WRITE))
+    shift.says("rita", "FLUENCE#20", f"/ecos repair {PULL}")
+    assert not shift.repairs()
+    shift.says("anna", "FLUENCE#20", f"/ecos repair {PULL}")
+    assert shift.repairs() == ASKED
 
 
 def test_repair_goes_to_another_agent_once_the_author_agent_is_inactive() -> None:
