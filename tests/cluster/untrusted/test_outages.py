@@ -119,7 +119,8 @@ async def test_replica_gets_a_read_token_even_if_the_installation_lacks_a_permis
         )
 
         assert isinstance(token, GitHubAnswer)
-        assert token.body["permissions"] == {"metadata": "read", "issues": "read"}
+        readable = ("metadata", "issues", "actions", "checks", "statuses")
+        assert token.body["permissions"] == dict.fromkeys(readable, "read")
 
 
 @pytest.mark.long
