@@ -3,6 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
+from bot.vocabulary import Permission, RepoName
 from tests.work.gate import GateHarness
 
 ENTRIES = "## Plan\n- FLUENCE#20 Schema\n- #31 Invoices (requires: FLUENCE#20)"
@@ -37,6 +38,21 @@ def test_command_that_would_unblock_a_pull_request_requires_write_rights(
     assert not gate.passes(pull)
 
     gate.says("anna", where, command)
+    assert gate.passes(pull)
+
+
+def test_unlinking_a_dependency_requires_write_rights_in_the_pull_requests_repository() -> None:
+    gate = GateHarness()
+    fluence = RepoName("gerivdb", "FLUENCE")
+    gate.act(acts.SetRole("anna", fluence, "tom", Permission.WRITE))
+    gate.says("anna", "FLUENCE#20", "Depends on DevTools#162")
+    pull = gate.pull("Closes FLUENCE#20")
+
+    gate.says("tom", "FLUENCE#20", "/ecos unlink DevTools#162")
+    assert "takes write rights in" in gate.list_reply_texts("FLUENCE#20")[-1]
+    assert not gate.passes(pull)
+
+    gate.says("anna", "FLUENCE#20", "/ecos unlink DevTools#162")
     assert gate.passes(pull)
 
 

@@ -13,6 +13,7 @@ from bot.features.claims.rules import MAX_NOTES_PER_ISSUE
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note, Ready, Release
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
 from bot.log.errors import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
@@ -203,6 +204,17 @@ def test_discovered_issue_is_filed_exactly_once_despite_a_crash_at_any_step(step
     harness.wait(5 * MINUTE)
 
     assert harness.crashes == 1
+    assert [issue.title for issue in harness.world.store.issues.values()].count("Once") == 1
+    assert harness.links() == {("WAZAA#32", "relates", CHORE)}
+
+
+def test_discovered_issue_is_filed_once_although_the_answer_of_github_was_lost() -> None:
+    harness = AgentHarness()
+    harness.settle()
+    harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), "POST", "/issues$"),))
+    harness.begin("ada", Discovered("Once", item=CHORE))
+    harness.wait(5 * MINUTE)
+
     assert [issue.title for issue in harness.world.store.issues.values()].count("Once") == 1
     assert harness.links() == {("WAZAA#32", "relates", CHORE)}
 

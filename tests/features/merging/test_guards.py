@@ -4,12 +4,15 @@ from dataclasses import replace
 
 import pytest
 
+from bot.errors import UserMistake
 from bot.features.merging.arguments import RequestMerge
 from bot.features.merging.ci_results import CiResult
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.write import is_merge_under_way
+from bot.features.standing_back.facts import RivalSeen
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.record.payload import Received
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import Instant
 from tests.features.merging.desk import FIRST, MergeHarness
@@ -58,6 +61,18 @@ def test_one_check_that_did_not_pass_stops_a_merge_although_another_passed(repor
     assert desk.list_stages(FIRST) == ["checks-failed"]
 
 
+def test_merge_waits_for_a_running_check_although_another_passed():
+    desk = MergeHarness()
+    desk.end_checks(FIRST)
+    desk.start_checks(FIRST)
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == ["waiting"]
+
+    desk.end_status(FIRST)
+    desk.settle()
+    assert desk.list_merged() == [FIRST]
+
+
 def test_merge_despite_checks_still_waits_for_a_running_check():
     desk = MergeHarness()
     desk.start_checks(FIRST)
@@ -99,6 +114,20 @@ def test_merge_comment_that_expired_while_ecos_slept_merges_nothing():
     desk.settle()
     assert desk.list_merged() == []
     assert desk.read_last_comment(FIRST) != "/ecos merge", "ecos has answered the comment"
+
+
+def test_terminal_merge_is_refused_while_the_installation_stands_back():
+    desk = MergeHarness()
+    shown = desk.list_shown(FIRST)
+    desk.propose(Received(RivalSeen(desk.id(FIRST), Instant(0))), "rival")
+    desk.settle()
+
+    with pytest.raises(UserMistake, match=r"stands back.*ecos takeover"):
+        desk.ask(RequestMerge(FIRST, shown))
+
+    desk.settle()
+    assert not MERGE_REQUESTS.of(desk.state)
+    assert desk.list_merged() == []
 
 
 def test_merge_takes_no_pull_request_of_the_plan_that_the_person_was_not_shown():

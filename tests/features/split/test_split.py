@@ -351,6 +351,44 @@ def test_split_files_each_issue_once_with_its_links_despite_crashes() -> None:
         assert all(find_current_approval(issue.at, world.state) for issue in world.filed())
 
 
+def comment_while_github_fails(world: SplitHarness, method: str, path: str, *texts: str) -> None:
+    """Post ``texts`` ten seconds apart, while GitHub fails each request with ``method`` to ``path``."""
+    failing = faults.Rule(faults.Status(502), method, path, times=10_000)
+    world.world.faults = faults.FaultPlan(rules=(failing,))
+    for text in texts:
+        world.wait(Duration(10_000))
+        world.say("anna", HERE, text)
+    world.wait(Duration(10_000))
+    world.world.faults = faults.FaultPlan()
+
+
+def test_approving_a_split_while_the_last_one_is_being_filed_does_not_replace_it() -> None:
+    world = start_with_split_proposal("- [ ] Task a\n- [ ] Task b\n")
+    world.change(("[x] N2", "[ ] N2"))
+
+    comment_while_github_fails(
+        world, "POST", "/issues$", "/ecos approve", "/ecos split", "/ecos approve"
+    )
+    assert not world.filed()
+
+    world.wait(Duration(600_000)).run_until_idle()
+    assert [issue.title for issue in world.filed()] == ["Task a"]
+    world.tell("/ecos approve")
+    assert [issue.title for issue in world.filed()] == ["Task a", "Task b"]
+
+
+def test_approval_of_a_split_is_refused_while_the_last_one_is_being_undone() -> None:
+    world = start_with_split_proposal("- [ ] Task a\n- [ ] Task b\n")
+    world.change(("[x] N2", "[ ] N2"))
+    world.tell("/ecos approve")
+    world.tell("/ecos split")
+
+    comment_while_github_fails(world, "PATCH", "/issues/32$", "/ecos undo split", "/ecos approve")
+
+    assert "still being filed or undone" in world.list_reply_texts(HERE)[-1]
+    assert [issue.title for issue in world.filed()] == ["Task a"]
+
+
 @long
 def test_undo_while_a_split_is_being_filed_leaves_no_issue_open() -> None:
     world = start_with_split_proposal()

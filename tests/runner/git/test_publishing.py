@@ -48,10 +48,11 @@ async def test_pull_request_retargeted_to_another_base_gets_no_new_commits_from_
     assert run_git_command(origin.bare, "rev-parse", f"{work.branch}^2") == fix
 
 
-async def test_work_after_a_closed_pull_request_starts_from_the_base_on_a_new_branch(origin):
+@pytest.mark.parametrize("state", ["closed", "merged"])
+async def test_work_after_a_closed_pull_request_starts_from_the_base_on_a_new_branch(origin, state):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"rejected.txt": "no"})
-    origin.pulls[work.branch] = PullRequest(2, "closed", base="main")
+    origin.pulls[work.branch] = PullRequest(2, state, base="main")
     with pytest.raises(PullClosed):
         await publish_workspace(work, {"late.txt": "late"})
 
