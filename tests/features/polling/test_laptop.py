@@ -276,8 +276,9 @@ async def test_doctor_skips_webhook_checks_for_a_polling_app(tmp_path: Path) -> 
 
     assert (code, "It writes as ecos[bot]." in served.out) == (0, True)
     assert "ok     permission issues: write" in running_
+    output = (running_ + stopped).replace(tmp_path.name, "")  # The folder is named after this test.
     for word in ("webhook", "WEBHOOK", "deliveries", "signatures", "subscribed"):
-        assert word not in running_ + stopped
+        assert word not in output
 
 
 @pytest.mark.long
