@@ -112,8 +112,15 @@ def test_needs_you_list_on_a_plan_page_is_the_home_page_list_limited_to_the_plan
     harness.act(acts.OpenPull("anna", WAZAA, "In no plan", ""))
     harness.settle()
     visitor = Visitor(harness)
-    assert "Needs you 2 Pull request WAZAA#30" in strip_html_tags(visitor.html("/"))
-    assert "Needs you 1 Pull request WAZAA#30" in strip_html_tags(visitor.html(PLAN))
+    home_page = strip_html_tags(visitor.html("/"))
+    plan_page = strip_html_tags(visitor.html(PLAN))
+
+    assert "Needs you 2 Plan WAZAA#29" in home_page
+    assert "Pull request WAZAA#30" in home_page
+    assert "Pull request WAZAA#32" in home_page
+    assert "Needs you 1 " in plan_page
+    assert "Pull request WAZAA#30" in plan_page
+    assert "WAZAA#32" not in plan_page
 
 
 @long
