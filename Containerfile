@@ -1,4 +1,4 @@
-# ecos in a container. docs/running.md#run-it-as-a-service says how to run it.
+# ecos in a container. docs/reference/running.md#run-it-as-a-service says how to run it.
 FROM docker.io/library/python:3.13.9-slim-bookworm AS build
 WORKDIR /src
 RUN python -m venv /opt/ecos

@@ -56,7 +56,7 @@ jobs:
       - run: python -m pip install --no-deps --no-build-isolation --no-index .
       - run: python -m pytest --confcutdir tests/systems tests/systems
 
-  # Built and started as docs/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
+  # Built and started as docs/reference/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:
     runs-on: ubuntu-latest
     timeout-minutes: 15

@@ -24,7 +24,7 @@ PBFT_GROUP_PREFIX = "pbft-"
 """The prefix of the name of every PBFT group."""
 FIXED_MEMBERS_MESSAGE = (
     "a PBFT group has fixed members: "
-    "to change them, make a new group from a backup (docs/machines.md#pbft)"
+    "to change them, make a new group from a backup (docs/reference/machines.md#pbft)"
 )
 _HEX_32_BYTES = "[0-9a-f]{64}"
 _REQUIRED_KEYS = (

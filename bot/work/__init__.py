@@ -6,5 +6,5 @@ The package is pure, and no other code walks links to decide that.
 each plan. ``dependencies`` says what an item waits for. ``status`` gives an item's status, and ``reasons``
 defines the reasons for it. ``plan`` says what the work of a plan is, and ``ranking`` says what to start
 first. ``changes`` finds the items whose status or rank may have changed, and ``board`` uses it to keep all of
-them up to date. docs/plans.md explains the rules to users.
+them up to date. docs/reference/plans.md explains the rules to users.
 """

@@ -1,4 +1,4 @@
-"""The GitHub Action, as the workflow in docs/checks.md uses it."""
+"""The GitHub Action, as the workflow in docs/reference/checks.md uses it."""
 
 import json
 import re
@@ -23,8 +23,8 @@ pytestmark = pytest.mark.anyio
 
 
 def load_example_workflow() -> dict[str, Any]:
-    """Return the first example workflow in docs/checks.md."""
-    page = (ROOT / "docs/checks.md").read_text("utf-8")
+    """Return the first example workflow in docs/reference/checks.md."""
+    page = (ROOT / "docs/reference/checks.md").read_text("utf-8")
     found: dict[str, Any] = yaml.safe_load(page.partition("```yaml\n")[2].partition("```")[0])
     return found
 
@@ -161,7 +161,7 @@ async def test_github_action_installs_ecos_and_runs_the_check(
 def test_github_action_and_its_examples_pin_actions_by_commit_sha() -> None:
     action = yaml.safe_load(ACTION_FILE.read_text("utf-8"))
     used = [step["uses"] for step in action["runs"]["steps"] if "uses" in step]
-    examples = re.findall(r"uses: (\S+)", (ROOT / "docs/checks.md").read_text("utf-8"))
+    examples = re.findall(r"uses: (\S+)", (ROOT / "docs/reference/checks.md").read_text("utf-8"))
 
     # The manual cannot know the commits of the reader's copy of ecos.
     assert set(examples) == {"OWNER/ecos/.github/actions/check@COMMIT"}

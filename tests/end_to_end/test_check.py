@@ -31,7 +31,7 @@ ERRORS = (
 
 
 def build_job_environment(life: LiveSandbox) -> dict[str, str]:
-    """Return the token variables of a job in KIVA with the permissions that docs/checks.md names."""
+    """Return the token variables of a job in KIVA with the permissions that docs/reference/checks.md names."""
     return build_token_environment(life, repositories=["KIVA"], permissions=PERMISSIONS)
 
 

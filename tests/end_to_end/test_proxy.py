@@ -1,4 +1,4 @@
-"""The nginx of ``docs/running.md``, as published but for its addresses and paths, in front of ``ecos serve``."""
+"""The nginx of ``docs/reference/running.md``, as published but for its addresses and paths, in front of ``ecos serve``."""
 
 import asyncio
 import re
@@ -18,7 +18,7 @@ from tests.end_to_end.process import POLL_INTERVAL_SECONDS, run_ecos_serve
 from tests.webhooks.deliveries import build_comment_created_body, build_signed_headers
 
 NGINX = shutil.which("nginx", path="/usr/sbin:/usr/bin:/usr/local/bin:/opt/homebrew/bin")
-PAGE = Path(__file__).parents[2] / "docs/running.md"
+PAGE = Path(__file__).parents[2] / "docs/reference/running.md"
 NAME = "your.host"
 AROUND = """
 daemon off;

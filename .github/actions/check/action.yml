@@ -1,4 +1,4 @@
-# What it does and needs: docs/checks.md#without-the-app
+# What it does and needs: docs/reference/checks.md#without-the-app
 name: ecos check
 description: Says what a pull request depends on, and can fail while that is open. It needs no ecos App.
 inputs:

@@ -39,7 +39,7 @@ _NO_TRANSFER_IN_PBFT = (
 def group_command() -> None:
     """Run ecos on several machines, so that it survives the loss of one.
 
-    All but `init` ask the running member of ECOS_DATA_DIR. See docs/machines.md.
+    All but `init` ask the running member of ECOS_DATA_DIR. See docs/reference/machines.md.
     """
 
 

@@ -100,7 +100,7 @@ def init_command(
     with all that is in it. HOST:PORT is where the other members reach each one; it is not the port for webhooks.
 
     With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See
-    docs/machines.md#pbft.
+    docs/reference/machines.md#pbft.
     """
     seats = [*map(parse_seat, members)]
     etcd = parse_etcd_options(options)

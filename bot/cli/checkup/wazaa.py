@@ -106,7 +106,7 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
     """Check the design of this set-up: replicas, trust, deadlines, cycles, queues and sessions.
 
     Exits with 1 if a finding is wrong and not accepted, or if there is nothing to check, and with 2 if a setting or a
-    file cannot be used. See docs/machines.md#check-the-design.
+    file cannot be used. See docs/reference/machines.md#check-the-design.
     """
     if not options["validate_architecture"]:
         raise click.UsageError("Add --validate-architecture.")

@@ -152,7 +152,7 @@ def derive_webhook_url(address: str, github_url: str) -> str:
     if _is_loopback_url(url) and not _is_loopback_url(github_url):
         raise Misconfigured(
             f"--url: {urlsplit(github_url).netloc} cannot reach {url}: give the address at which the internet "
-            "reaches ecos, such as https://ecos.example.org (docs/running.md#put-a-proxy-in-front)"
+            "reaches ecos, such as https://ecos.example.org (docs/reference/running.md#put-a-proxy-in-front)"
         )
     return url if url.endswith(WEBHOOK_PATH) else url + WEBHOOK_PATH
 

@@ -54,7 +54,7 @@ APP_VARIABLES = (
 )
 """The variables that belong to one App. If the environment sets one, it overrides the new settings file."""
 _RULESET_ADVICE = (
-    "To hold back pull requests, require ecos's check in a ruleset (docs/checks.md). "
+    "To hold back pull requests, require ecos's check in a ruleset (docs/reference/checks.md). "
     "On GitHub's free plan, private repositories cannot require checks"
 )
 _MANIFEST_CODE = re.compile(r"[\w-]{8,100}")
@@ -345,7 +345,7 @@ def _show_next_steps(
     steps.append(f"Install it on your repositories: {app.install_url}")
     if settings.policy is None:
         steps.append(
-            "Write an ecosystem.yml with your owners and master issues (docs/running.md), and add the line "
+            "Write an ecosystem.yml with your owners and master issues (docs/reference/running.md), and add the line "
             f"ECOS_ECOSYSTEM=/its/path to {get_settings_path(folder)}"
         )
     if planned.hook and not app.webhook_secret:
@@ -355,7 +355,7 @@ def _show_next_steps(
         format_command_line(command, **data_dir_setting) for command in ("serve", "doctor")
     )
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
-    proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/running.md), and check all"
+    proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/reference/running.md), and check all"
     steps += [
         f"{start}: {serve}{'' if planned.hook else ' --poll'}",
         f"{proxy if planned.hook else 'Check all'}: {doctor}",

@@ -95,7 +95,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     with its name. If your own profiles file has that name, `ecos run --agent NAME` is kept running too. With pbft, 4 to
     7 agents only decide, and an `ecos executor` does the rest. The settings are those of `ecos serve`. Beside a
     running `ecos demo`, and without an App, the group gets a simulated GitHub, and no runners.
-    See docs/machines.md#on-one-machine.
+    See docs/reference/machines.md#on-one-machine.
     """
     if WINDOWS:
         raise Misconfigured("`ecos orchestrate` needs Linux or macOS: use `ecos serve`, or WSL")

@@ -95,7 +95,7 @@ def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | Non
     if algorithm not in (None, current_algorithm):
         raise Misconfigured(
             f"the group in {data} has --consensus-algorithm {current_algorithm}: keep that, "
-            "or restore a backup (docs/machines.md#on-one-machine)"
+            "or restore a backup (docs/reference/machines.md#on-one-machine)"
         )
     return pbft_file
 
@@ -135,7 +135,7 @@ def check_existing_group(
     current_sync = "etcd" if etcd else "distributed"
     if sync not in (None, current_sync):
         raise Misconfigured(
-            f"the group in {data} has --state-sync {current_sync}: keep that, or restore a backup (docs/machines.md)"
+            f"the group in {data} has --state-sync {current_sync}: keep that, or restore a backup (docs/reference/machines.md)"
         )
     if (
         requested_etcd

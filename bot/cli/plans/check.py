@@ -51,7 +51,7 @@ RETRY_DELAYS_SECONDS = (1, 5)
 """How long to wait before each retry of a failed request."""
 HIDDEN_ITEMS_NOTE = (
     "What is named and not found may be hidden from this token: "
-    "docs/checks.md says which one can read it"
+    "docs/reference/checks.md says which one can read it"
 )
 """The note that an item which was not found may be hidden from the token.
 
@@ -76,7 +76,7 @@ def check_command(
 
     It says the same as the App's check `ecos / dependencies`, needs only a token in GITHUB_TOKEN, and writes nothing.
     In a workflow, the pull request is that of the event. The exit code is 1 if the level is `gate` and something is
-    open. docs/checks.md#without-the-app has the GitHub Action.
+    open. docs/reference/checks.md#without-the-app has the GitHub Action.
     """
     settings = _read_settings_without_app(environment)
     token = _find_token(settings, environment)

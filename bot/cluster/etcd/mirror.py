@@ -293,7 +293,7 @@ class LogMirror:
         return Misconfigured(
             f"etcd {problem} under {self._gateway.prefix} (this ledger has {self.tail.head_index} entries). "
             "If the endpoints are right, stop all members, run `ecos backup FILE` on the longest "
-            "ledger, and restore that as a new group (docs/machines.md)"
+            "ledger, and restore that as a new group (docs/reference/machines.md)"
         )
 
 

@@ -24,7 +24,7 @@ def validate_seats(seats: Collection[GroupMemberSeat], *, etcd: bool) -> None:
     max_members = MAX_ETCD_MEMBERS if etcd else MAX_RAFT_MEMBERS
     if len(seats) > max_members:
         raise UserMistake(
-            f"this group can have {max_members} members at most: see docs/machines.md#etcd"
+            f"this group can have {max_members} members at most: see docs/reference/machines.md#etcd"
         )
     for values in ([seat.name for seat in seats], [seat.address for seat in seats]):
         for value in values:

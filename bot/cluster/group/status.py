@@ -12,7 +12,7 @@ from bot.record.group import GroupMemberSeat
 
 ACTIVE_ROLES = ("leader", "follower", "primary", "backup", "executor")
 """The roles of members that count as up."""
-LOST_DISKS_ADVICE = " If too many disks are lost, restore a backup: docs/machines.md."
+LOST_DISKS_ADVICE = " If too many disks are lost, restore a backup: docs/reference/machines.md."
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,10 +28,10 @@ def render_advice_on_lies(status: GroupStatus) -> str:
             f"{len(status.lies)} replicas have lied, and only {max_liars} may: "
             "the log may have forged entries. Stop the "
             "executor, check what ecos wrote, and make a new group without them from an earlier backup "
-            "(docs/machines.md#pbft)."
+            "(docs/reference/machines.md#pbft)."
         )
     return (
         f"Tell whoever runs {' and '.join(lie.name for lie in status.lies)}: the key was stolen, ecos was changed, or "
         "the ledger was lost or replaced by an older one. To replace a replica, make a new group from a backup of "
-        "the executor (docs/machines.md#pbft)."
+        "the executor (docs/reference/machines.md#pbft)."
     )

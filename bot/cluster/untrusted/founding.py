@@ -119,7 +119,7 @@ def validate_initial_ledger(file: PbftFile, head: CommittedHead, path: Path) -> 
     if (head.index, head.hash) != (file.founded, file.founded_hash):
         advice = (
             f"with a log of {file.founded} entries: put the ledger.sqlite from `ecos group init` in its place. "
-            "If no member has kept it, make a new group from a backup (docs/machines.md#pbft)"
+            "If no member has kept it, make a new group from a backup (docs/reference/machines.md#pbft)"
             if file.founded
             else "with an empty log: give this member a folder of its own in ECOS_DATA_DIR"
         )

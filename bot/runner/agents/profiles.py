@@ -73,7 +73,7 @@ class SharedPaths:
 
 @dataclass(frozen=True)
 class AgentLaunchProfile:
-    """The settings with which a runner starts one kind of agent. docs/profiles.md explains the fields."""
+    """The settings with which a runner starts one kind of agent. docs/reference/profiles.md explains the fields."""
 
     name: str
     command: Command = ()

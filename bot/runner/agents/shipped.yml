@@ -1,4 +1,4 @@
-# The profiles that come with ecos. docs/profiles.md says which of them were run.
+# The profiles that come with ecos. docs/reference/profiles.md says which of them were run.
 claude:
   command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, acceptEdits,
             --allowedTools, Bash, --max-budget-usd, "{dollars}"]

@@ -19,7 +19,7 @@ from bot.runner.agents.profiles import (
 )
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
-MANUAL = (Path(__file__).parents[3] / "docs/profiles.md").read_text("utf-8")
+MANUAL = (Path(__file__).parents[3] / "docs/reference/profiles.md").read_text("utf-8")
 
 
 def read(folder: Path, text: str) -> dict[str, AgentLaunchProfile]:

@@ -24,7 +24,7 @@ _NAME_GROUP_FOLDER_ADVICE = "Name the folder of the group's files with --group."
 _THREE_MEMBERS_ADVICE = "Run three members; or give the ruleset a bypass, and accept this finding."
 _ONE_PARTY_ADVICE = (
     "Let one party run all members, give each its own App and its own ecos, "
-    "or use PBFT, which tolerates replicas that lie: see docs/machines.md#pbft."
+    "or use PBFT, which tolerates replicas that lie: see docs/reference/machines.md#pbft."
 )
 
 
@@ -88,7 +88,7 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
             f"shared-machine:{_EXECUTOR}",
             f"The executor shares its machine with {', '.join(replicas_beside_executor)}. "
             "Whoever controls it has the App's key.",
-            "Give the executor a machine of its own: see docs/machines.md#pbft.",
+            "Give the executor a machine of its own: see docs/reference/machines.md#pbft.",
         )
     if group.voting is not None and _EXECUTOR not in group.voting:
         reason = "The executor is down, so nothing is written."
@@ -148,7 +148,7 @@ def _check_shared_machines(group: GroupLayout, spare: int) -> Iterator[DesignFin
             f"shared-machine:{host}",
             f"{names} run on {host} and fail with it. "
             + (effect if survived else "The loss of one machine can stop the group."),
-            "Give each member a machine of its own: see docs/machines.md.",
+            "Give each member a machine of its own: see docs/reference/machines.md.",
         )
 
 
