@@ -1,4 +1,7 @@
-"""The nginx of ``docs/reference/running.md``, as published but for its addresses and paths, in front of ``ecos serve``."""
+"""The nginx of ``docs/reference/running.md`` in front of ``ecos serve``.
+
+Its configuration is as published, but for its addresses and paths.
+"""
 
 import asyncio
 import re

@@ -1,4 +1,7 @@
-"""A reference model of the claims on one issue, as docs/reference/agents.md describes them. It shares no code with ecos."""
+"""A reference model of the claims on one issue, as docs/reference/agents.md describes them.
+
+It shares no code with ecos.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

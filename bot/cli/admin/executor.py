@@ -24,7 +24,8 @@ def executor_command(environment: Mapping[str, str], group: str, shared: tuple[i
     """Run the executor of a PBFT group until SIGTERM or Ctrl-C.
 
     It alone has the App's key. It writes on GitHub what a quorum of the replicas has committed, and gives them tokens
-    that only read. Whoever runs it is trusted. The settings are those of `ecos serve`. See docs/reference/machines.md#pbft.
+    that only read. Whoever runs it is trusted. The settings are those of `ecos serve`.
+    See docs/reference/machines.md#pbft.
     """
     file = read_member_file(Path(group))
     if not isinstance(file, PbftFile) or not file.is_executor:

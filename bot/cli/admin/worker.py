@@ -51,7 +51,8 @@ from bot.system.signals import add_stop_signal_handler
 def worker_command(environment: Mapping[str, str], slots: int) -> None:
     """Run crews and read pages of imports for a bot, until SIGTERM or Ctrl-C.
 
-    It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key. See docs/reference/machines.md.
+    It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key.
+    See docs/reference/machines.md.
     """
     if not read_variables_with_defaults(environment)["ECOS_TOKEN"]:
         raise Misconfigured(

@@ -135,7 +135,8 @@ def check_existing_group(
     current_sync = "etcd" if etcd else "distributed"
     if sync not in (None, current_sync):
         raise Misconfigured(
-            f"the group in {data} has --state-sync {current_sync}: keep that, or restore a backup (docs/reference/machines.md)"
+            f"the group in {data} has --state-sync {current_sync}: "
+            "keep that, or restore a backup (docs/reference/machines.md)"
         )
     if (
         requested_etcd

@@ -45,7 +45,8 @@ from bot.vocabulary import DAY, Instant
 def brief_command(environment: Mapping[str, str], since: str | None, everything: bool) -> None:
     """Say in at most seven lines what needs a person, the most urgent first.
 
-    Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/reference/plans.md explains the rules.
+    Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it.
+    docs/reference/plans.md explains the rules.
     """
     with open_ledger_view(environment) as ledger:
         audience = ledger.build_audience()

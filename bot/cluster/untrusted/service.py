@@ -190,7 +190,8 @@ class PbftService:
                 await self.catch_up()
             elif request.get("group", "status") != "status":
                 raise UserMistake(
-                    "a PBFT group has fixed members, which choose their primary: see docs/reference/machines.md to replace one"
+                    "a PBFT group has fixed members, which choose their primary: "
+                    "see docs/reference/machines.md to replace one"
                 )
             if request.keys() & {"words", "erase", "unpark"} and not has_pbft_quorum(
                 status := self.build_status()
