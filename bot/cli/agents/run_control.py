@@ -36,6 +36,7 @@ from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
 from bot.system.places import get_state_folder
+from bot.vocabulary import Language
 
 NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
 _HELP_BY_LIMIT = {
@@ -48,30 +49,6 @@ _HELP_BY_LIMIT = {
     "daily_dollars": "For each day (UTC).",
     "slots_per_repository": "Agents at a time in one repository.",
     "open_pull_requests": "Start no new issue while so many wait for review.",
-}
-_TEXT_BY_ENDING: dict[str | None, str] = {
-    AgentAttemptEnding.PULL_REQUEST: "its work is in the pull request",
-    AgentAttemptEnding.NO_CHANGE: "the agent changed nothing",
-    AgentAttemptEnding.TESTS_FAILED: "the tests failed",
-    AgentAttemptEnding.REFUSED: "the changes could not be published as they were",
-    AgentAttemptEnding.CRASHED: "the agent crashed",
-    AgentAttemptEnding.SILENT: "the agent was silent for too long",
-    AgentAttemptEnding.LIMIT: "stopped at a limit",
-    AgentAttemptEnding.VANISHED: "its runner stopped answering",
-    AgentAttemptEnding.WORKFLOW_FILES: "it changed workflow files",
-    AgentAttemptEnding.FOREIGN_COMMITS: "other commits could not be merged",
-    AgentAttemptEnding.STOPPED: "the agent was stopped",
-    AgentAttemptEnding.ASKED: "the agent asked a question",
-    AgentAttemptEnding.BLOCKED: "the issue was blocked",
-    AgentAttemptEnding.AGENT_FAILED: "the agent failed even on a trivial task",
-    AgentAttemptEnding.BASE_FAILED: "the tests fail on the base branch too",
-    AgentAttemptEnding.SIGN_IN: "the agent was not signed in",
-    AgentAttemptEnding.QUOTA: "the agent's quota was used up",
-    AgentAttemptEnding.SIGNING: "the commit could not be signed",
-    AgentAttemptEnding.NO_PROGRAM: "a program was missing",
-    AgentAttemptEnding.CLONE_FAILED: "the clone failed",
-    AgentAttemptEnding.SETUP_FAILED: "the set-up failed",
-    AgentAttemptEnding.PUSH_FAILED: "the push or the pull request failed",
 }
 _EXHAUSTIBLE_LIMITS = ("attempts", "turns", "minutes", "dollars")
 """The values of a run's ``needs`` which mean that it has used up a limit. ``ecos run retry`` releases these runs."""
@@ -134,6 +111,17 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     yield f"  limits: {', '.join(limits) or 'none'}"
 
 
+def _describe_last_ending(row: runs.RunRow) -> str:
+    """Say how the last attempt ended, in the same words as the run's comment on GitHub and the dashboard."""
+    from bot.features.runs.comment.feature import TEXTS  # noqa: PLC0415 only `ecos run status` needs it
+
+    # A newer bot may report an exact ending that this version does not know.
+    ending = row.exact_ending if row.exact_ending in tuple(AgentAttemptEnding) else row.ending
+    if not ending:
+        return ""
+    return str(TEXTS[Language.ENGLISH].result(ending=ending, turn=bool(row.turns)))
+
+
 def _describe_run_state(row: runs.RunRow) -> str:
     """Return a phrase that says whether the agent is running, whether a person is needed, or how the last
     attempt ended.
@@ -142,7 +130,7 @@ def _describe_run_state(row: runs.RunRow) -> str:
         return f"running in slot {row.slot.rpartition('-')[2]}"
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
-    last_ending = _TEXT_BY_ENDING.get(row.exact_ending) or _TEXT_BY_ENDING.get(row.ending, "")
+    last_ending = _describe_last_ending(row)
     return (
         f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}"
         if row.needs

@@ -111,7 +111,7 @@ def build_slot_table(runner: AgentRunner) -> Table:
         row = (
             _format_attempt_row(attempt)
             if attempt
-            else ("", "", "waiting", "", "", runner.idle_message)
+            else ("", "", "idle", "", "", runner.idle_message)
         )
         table.add_row(*map(build_cell, (str(slot), *row)))
     return table
