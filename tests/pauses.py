@@ -13,6 +13,7 @@ import uvicorn.server
 
 from bot import replica_lifecycle
 from bot.app import ReplicaTimeouts
+from bot.features.merging import verdict
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.vocabulary import Duration
@@ -32,8 +33,12 @@ HASTE = "TEST_HASTE"
 
 
 def shorten_bot_intervals() -> None:
-    """Make the bots of this process poll GitHub and update roll-ups at intervals of 200 ms."""
+    """Make the bots of this process poll GitHub and update roll-ups at intervals of 200 ms.
+
+    A merge waits only that long for checks to appear.
+    """
     often = Duration(200)
+    verdict.CHECKS_GRACE_PERIOD = often
     polling = replace(PACE, active=often, quiet=often)
     loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=ReplicaTimeouts().loop.timeouts)
     replica_lifecycle.ReplicaTimeouts = partial(

@@ -9,6 +9,7 @@ from bot.lab.runs.plan import PLAN
 from bot.lab.runs.together import Together
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 async def test_joint_run_merges_three_issues_of_two_repositories_in_two_pull_requests(tmp_path):
     policy = {"share_code": [["shop/*"]], "merge": True, "master_issues": [PLAN]}
