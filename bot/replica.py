@@ -216,12 +216,13 @@ class Replica:
         app = self._gather_dependencies.app or self.state.app
         served = {repo for repo, repository in repositories.items() if repository.installation}
         failing = () if contact.is_offline else sorted(served & contact.poll_failures.keys())
+        has_read_all = self._context.has_surveyed and contact.read_until
         return {
             "app": app.slug
             if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID)
             else None,
             "repositories": len(polled),
-            "read_until": (contact.read_until or None) if self._context.has_surveyed else None,
+            "read_until": contact.oldest_poll_time if has_read_all else None,
             "unreachable": contact.outage_reason,
             "unreachable_since": contact.lost_at if contact.is_offline else None,
             "failing": {

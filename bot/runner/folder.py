@@ -148,11 +148,20 @@ class Folder:
             except BlockingIOError:
                 continue
             with closing(lock):
-                name = path.read_text("ascii", "replace") if path.exists() else ""
-                if not re.fullmatch("[0-9a-f]{8}", name):
-                    write_private_file(path, name := secrets.token_hex(4))
+                name = self.read_runner_name(profile, number)
+                if name is None:
+                    name = secrets.token_hex(4)
+                    write_private_file(path, name)
                 yield name
             return
+
+    def read_runner_name(self, profile: str, number: int = 1) -> str | None:
+        """Return the name of this machine's runner ``number`` of ``profile``, or None if it has never run."""
+        try:
+            name = (self.root / "runners" / f"{profile}-{number}").read_text("ascii", "replace")
+        except (FileNotFoundError, NotADirectoryError):
+            return None
+        return name if re.fullmatch("[0-9a-f]{8}", name) else None
 
     def record_wrapper_warning(self, profile: str) -> bool:
         """Record that the user was warned about a profile without a wrapper, and return whether this is the

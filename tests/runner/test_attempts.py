@@ -284,3 +284,16 @@ async def test_unfinished_or_refused_work_goes_to_the_next_attempt(lab):
     assert [len(lab.scripts.starts(item)) for item in warns] == [2, 2, 2]
     assert ".env is a file for credentials" in lab.scripts.starts(careless)[1].prompt
     assert "The work is kept in" in said
+
+
+@pytest.mark.long
+@run_test_in_lab
+async def test_dry_run_knows_that_the_base_branch_fails_on_this_machine(lab: Lab) -> None:
+    lab.profiles[PROFILE]["test"] = [sys.executable, "-c", "raise SystemExit('FAILED test_old')"]
+    item = lab.open("api", "Add a table")
+    await run_with_lab_profile(lab, "--once")
+
+    assert "whose base branch fails" in (await run_with_lab_profile(lab, "--dry-run"))[1]
+    _, named = await run_with_lab_profile(lab, item, "--dry-run")
+    assert "Would start" in named
+    assert "The issue was edited" not in named

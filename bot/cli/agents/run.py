@@ -313,7 +313,9 @@ async def _show_dry_run(
 ) -> int:
     """Print the jobs that the runner would start, without starting any, and return the exit code."""
     async with _open_runner_parts(environment, options, profile) as parts:
-        request = await _build_work_request(parts, options, "dry-run")
+        # The bot knows by the runner's name which repositories wait after a fault on this machine.
+        name = parts.folder.read_runner_name(profile.name) or "dry-run"
+        request = await _build_work_request(parts, options, name)
         preview = await parts.bot.call(PREVIEW, request)
         message = preview.message
         if not _has_agent_token(environment):

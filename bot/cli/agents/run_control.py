@@ -109,6 +109,10 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     yield f"{row.name}: {state}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
+    if row.is_asking:
+        yield "  runner: waits for work"
+    elif row.is_asking is False and not row.running:
+        yield f"  runner: none asks for work. If none runs, start one with `ecos run --agent {row.name}`."
 
 
 def _describe_last_ending(row: runs.RunRow) -> str:

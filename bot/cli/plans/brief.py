@@ -76,9 +76,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             )
         elif lines:
             rows = [_build_row(entry, similar_count, audience) for entry, similar_count in lines]
-            piped_text = "\n".join(
-                f"{rule:13}  since {since}  {text}" for rule, since, text in rows
-            )
+            piped_text = "\n".join(_format_piped_line(*row) for row in rows)
             show_table(("rule", "since", "what"), rows, piped_text)
         else:
             print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
@@ -90,8 +88,14 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
     """Return the table row for ``entry``: its rule, since when it applies, and its description."""
-    since = format_day(entry.since) if entry.since else "unknown   "
+    since = format_day(entry.since) if entry.since else ""
     return entry.rule, since, describe_entry(entry, audience, more)
+
+
+def _format_piped_line(rule: str, since: str, text: str) -> str:
+    """Return a row as plain text. A row without a date has spaces in its place."""
+    since_text = f"since {since}" if since else ""
+    return f"{rule:13}  {since_text:16}  {text}"
 
 
 def _build_json_entry(entry: Entry, more: int, audience: Audience) -> dict[str, object]:

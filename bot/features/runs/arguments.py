@@ -424,6 +424,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The time used today (UTC)."""
     dollars: float
     """The money used today (UTC)."""
+    is_asking: bool | None = None
+    """Whether a runner of this profile is asking for work. It is None in the answer of an older bot."""
 
 
 class RunListing(Struct, frozen=True):

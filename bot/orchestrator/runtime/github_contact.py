@@ -47,6 +47,11 @@ class GitHubContact:
 
     @property
     def read_until(self) -> Instant:
+        """The time since which the list of repositories and each repository were read, or 0 until all were read."""
+        return min(self._answered_at, self.oldest_poll_time)
+
+    @property
+    def oldest_poll_time(self) -> Instant:
         """The time at which the repository that is furthest behind was last read, or 0 until all were read.
 
         Repositories whose poll fails are left out.
@@ -56,7 +61,7 @@ class GitHubContact:
             for repo, polled_at in self.get_poll_times().items()
             if repo not in self.poll_failures
         )
-        return min((self._answered_at, *times))
+        return min(times, default=self._answered_at)
 
     def warn_of_failure(self, failure: str, retry_note: str = "") -> None:
         """Warn of a failed call, as soon as the poller has found that the failure is not part of an outage.

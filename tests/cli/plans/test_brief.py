@@ -51,3 +51,4 @@ def test_brief_with_since_option_still_lists_paused_agent_profile(ecos, monkeypa
     log = nullcontext(LedgerView(harness.history, harness.state))
     monkeypatch.setattr("bot.cli.plans.brief.open_ledger_view", lambda _: log)
     assert f"ecos run resume {PROFILE}" in ecos("brief", "--since").out
+    assert ecos("brief").out.split()[:3] == ["paused", "The", "agent"], "a pause has no date"

@@ -171,7 +171,7 @@ def test_runner_takes_only_issues_written_or_approved_by_a_person_with_rights() 
     harness.says("anna", harness.issue, "/ecos stop")
     wish = harness.open("rita", "WAZAA", "A wish")
     harness.says("anna", wish, f"Part of {harness.plan}")
-    assert "1 written by nobody with triage rights" in harness.next().message
+    assert "1 written by somebody without triage rights" in harness.next().message
     harness.wait(5 * MINUTE)
     harness.says("anna", wish, "/ecos approve-text")
     harness.end(job := harness.job(), AgentAttemptEnding.CRASHED)

@@ -173,7 +173,7 @@ class RunService:
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
     async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
-        return listing.build_listing(caller, params, self._starter.declared_limits)
+        return listing.build_listing(caller, params, self._starter.known_runners)
 
     async def list_sibling_repositories(
         self, caller: Caller, params: types.ListSiblings
@@ -403,9 +403,7 @@ class RunService:
                 "raise a limit or end a person's pause on the machine of ecos"
             )
         await self._calls.submit_and_await_decision(call)
-        return listing.build_profile_row(
-            caller, profile, self._starter.declared_limits.get(profile)
-        )
+        return listing.build_profile_row(caller, profile, self._starter.known_runners)
 
 
 def _find_attempts_by_token(

@@ -45,10 +45,10 @@ from bot.work.reasons import Status
 from bot.work.status import WorkModel
 
 SKIP_REASON_TEXTS = {
-    "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
+    "unvouched": "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
     "no-label": "without the label {label}",
-    "unapproved": "filed by an agent (`/ecos approve-text` vouches for one)",
-    "unreadable": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
+    "unapproved": "filed by an agent (read it, then comment `/ecos approve-text`)",
+    "unreadable": "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
     "hidden": HIDDEN_RIGHTS_TEXT,
     "no-skill": "in need of other skills",
     "stopped": "stopped (`/ecos release` ends that)",
@@ -63,7 +63,7 @@ SKIP_REASON_TEXTS = {
     StartObstacle.BACKOFF: "in a repository where this machine just failed "
     "(next try at {retry}; `ecos run resume {profile}` tries now)",
     StartObstacle.BASE: "in a repository whose base branch fails its set-up or tests "
-    "(they run again after each new commit; `ecos run ISSUE` starts the fix)",
+    "(they run again after each new commit; `ecos run ISSUE --agent {profile}` starts the issue that fixes them)",
     StartObstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
     StartObstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
 }
@@ -72,7 +72,9 @@ _PAUSE_MESSAGES = {
     AgentAttemptEnding.AGENT_FAILED: (
         "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
     ),
-    AgentAttemptEnding.SIGN_IN: "{name} is not signed in. Sign it in.",
+    AgentAttemptEnding.SIGN_IN: (
+        "{name} is not signed in, or its key was refused. `ecos run check {name}` shows the error."
+    ),
     AgentAttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
     AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
 }
@@ -370,4 +372,8 @@ def _explain_obstacle(obstacle: StartObstacle, budget: ProfileBudget, retry_time
             f"Install it, then run `ecos run resume {name}`."
         )
     reserved = ", with what running attempts may still use" if budget.account.running else ""
-    return f"{name} is at its limit {obstacle.value} for today (UTC){reserved}. `ecos run set` changes it."
+    option = obstacle.value.replace("_", "-")
+    return (
+        f"{name} is at its limit {obstacle.value} for today (UTC){reserved}. "
+        f"`ecos run set {name} --{option} N` raises it."
+    )

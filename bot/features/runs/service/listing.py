@@ -1,11 +1,10 @@
 """Implements ``runs.list``, which lists the profiles with their limits and use, and the agent runs of open issues."""
 
-from collections.abc import Mapping
-
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
 from bot.features.runs.limits import build_budget
+from bot.features.runs.service.known_runners import KnownRunners
 from bot.features.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -14,7 +13,6 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
     PROFILE_ACCOUNTS,
-    LimitSettings,
     Run,
     find_booking,
     find_intervention_reason,
@@ -35,9 +33,7 @@ Older runners cannot read a listing that has an ending that they do not know.
 """
 
 
-def build_listing(
-    caller: Caller, params: types.List, declared: Mapping[str, LimitSettings]
-) -> types.RunListing:
+def build_listing(caller: Caller, params: types.List, runners: KnownRunners) -> types.RunListing:
     """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
 
     An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
@@ -46,7 +42,7 @@ def build_listing(
     state = caller.state
     agent_runs = AGENT_RUNS.of(caller.state)
     profile_names = (
-        sorted({*PROFILE_ACCOUNTS.of(state), *declared})
+        sorted({*PROFILE_ACCOUNTS.of(state), *runners.declared_limits})
         if caller.grant == OPERATOR_GRANT
         else [caller.holder.agent]
     )
@@ -61,9 +57,7 @@ def build_listing(
         )
     )
     ended_workspaces = (name for name in params.workspaces if _has_issue_ended(caller, name))
-    profile_rows = tuple(
-        build_profile_row(caller, name, declared.get(name)) for name in profile_names
-    )
+    profile_rows = tuple(build_profile_row(caller, name, runners) for name in profile_names)
     return types.RunListing(profile_rows, (*run_rows,), (*ended_workspaces,))
 
 
@@ -74,9 +68,8 @@ def _has_issue_ended(caller: Caller, name: str) -> bool:
         return True
 
 
-def build_profile_row(
-    caller: Caller, name: str, declared: LimitSettings | None
-) -> types.ProfileRow:
+def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types.ProfileRow:
+    declared = runners.declared_limits.get(name)
     budget = build_budget(name, caller.state, caller.ports.now(), declared)
     pause = budget.pause
     running = budget.account.running
@@ -90,6 +83,7 @@ def build_profile_row(
         attempts=today.attempts + len(running),
         seconds=(today.time + sum(booking.time for booking in running)) / 1000,
         dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / MICROS_PER_DOLLAR,
+        is_asking=runners.is_asking(name, budget.now),
     )
 
 

@@ -38,13 +38,14 @@ from bot.features.runs.service.joint_selection import (
     build_preview_state,
     describe_joint_run,
 )
+from bot.features.runs.service.known_runners import KnownRunners
 from bot.features.runs.service.pull_lookups import (
     ConflictPoller,
     fetch_pull_branch,
     was_closed_unmerged,
 )
 from bot.features.runs.service.requesting import validate_joint_run
-from bot.features.runs.service.units import compute_remaining, convert_limits_to_settings
+from bot.features.runs.service.units import compute_remaining
 from bot.features.runs.texts import render_question
 from bot.features.runs.watcher import build_vanished_end_call
 from bot.frozen import replace
@@ -58,7 +59,6 @@ from bot.state.feature_tables.attempts import (
     MICROS_PER_DOLLAR,
     AttemptBooking,
     InterventionReason,
-    LimitSettings,
     get_profile_account,
 )
 from bot.state.feature_tables.claims import find_closing_pull
@@ -105,10 +105,7 @@ class AttemptStarter:
         self.conflict_poller = ConflictPoller(calls)
         self.issue_changes = IssueChangeDetector()
         self._starts_in_progress = Counter[str]()
-        self.declared_limits: dict[str, LimitSettings] = {}
-        """For each profile, the limits of the runner that asked for work last. The log has only those of the
-        last start.
-        """
+        self.known_runners = KnownRunners()
         self._postponed_starts: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """For each profile and issue, until when the issue is skipped, and why."""
 
@@ -154,8 +151,7 @@ class AttemptStarter:
         clock = asyncio.get_running_loop().time
         deadline = clock() + params.wait
         token = self._tokens.find_by_name(caller.grant.name)
-        if params.limits.slots != 0:
-            self.declared_limits[caller.holder.agent] = convert_limits_to_settings(params.limits)
+        self.known_runners.note_request(caller.holder.agent, params, caller.ports.now())
         with waiting_calls.join_queue(caller.holder.agent) as notifier:
             while not waiting_calls.closed:
                 ring_count = notifier.notification_count
@@ -537,7 +533,8 @@ class AttemptStarter:
                     apply_fact(state, fact, Index(state.applied + 1 + len(jobs)), now)
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
                 job = _add_attempt_to_job(caller, state, prepared_job, booking)
-                jobs += [replace_struct(job, token=0)] if job else []
+                digest = hash_stored_issue_text(caller, item)
+                jobs += [replace_struct(job, token=0, text_digest=digest)] if job else []
         return types.DryRunResult(tuple(jobs))
 
 

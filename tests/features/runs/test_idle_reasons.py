@@ -1,0 +1,42 @@
+"""What a person can find out about why no agent starts."""
+
+from bot.cli.agents.run_control import _render_profile
+from bot.features.runs import arguments as runs
+from tests.features.claims.harness import MINUTE
+from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
+
+
+def describe_runner(harness):
+    (profile,) = harness.listing().profiles
+    return [*_render_profile(profile)][-1]
+
+
+def test_status_says_whether_a_runner_asks_for_work():
+    harness = RunHarness()
+    harness.ask(runs.Set(PROFILE, paused=True))
+    advice = f"start one with `ecos run --agent {PROFILE}`"
+    assert advice in describe_runner(harness)
+
+    harness.next()
+    assert describe_runner(harness) == "  runner: waits for work"
+    harness.next(limits=runs.ProfileLimits(slots=0))
+    assert advice in describe_runner(harness), "the runner has signed off"
+
+    harness.next()
+    harness.wait(MINUTE)
+    assert advice in describe_runner(harness), "the runner was killed"
+
+
+def test_reached_daily_limit_comes_with_the_command_that_raises_it():
+    harness = RunHarness()
+    harness.limit(daily_attempts=0)
+    assert f"`ecos run set {PROFILE} --daily-attempts N`" in harness.next().message
+
+
+def test_reported_time_of_reading_follows_the_polls_of_an_active_repository():
+    harness = start_polling()
+    contact = harness.replica.contact
+    last_poll = contact.read_until + MINUTE // 2
+    contact.get_poll_times = lambda: dict.fromkeys(harness.state.repositories, last_poll)
+    contact._answered_at = last_poll - MINUTE // 2  # The repositories are listed once a minute.
+    assert harness.replica.build_polling_report()["read_until"] == last_poll
