@@ -24,7 +24,8 @@ async def open_bus(
         return SqliteBus(get_bus_path(folder), now)
     if find_spec("redis") is None:
         raise Misconfigured(
-            "ECOS_REDIS_URL is set, but the package redis is missing: install requirements/base.txt"
+            "ECOS_REDIS_URL is set, but the package redis is missing: "
+            "install ecos with the extra `bus` (docs/reference/systems.md#install)"
         )
     from bot.messaging.bus.redis import RedisBus  # noqa: PLC0415 the package is optional
 
