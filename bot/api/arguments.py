@@ -139,18 +139,26 @@ class TokenRow(Struct, frozen=True):
     """The ``ApiTokenGrant`` of a token, with its user and repository named as people write them."""
 
     name: str
-    everything: Annotated[bool, CommandLineOption("Reads all events.")] = False
+    everything: Annotated[bool, CommandLineOption("Let the token read all events.")] = False
     user: Annotated[
-        str | None, CommandLineOption("Reads what this GitHub user may see.", "LOGIN")
+        str | None,
+        CommandLineOption("Let the token read the events that this GitHub user may see.", "LOGIN"),
     ] = None
     repository: Annotated[
-        str | None, CommandLineOption("Reads what may be named in this repository.", "REPO")
+        str | None,
+        CommandLineOption(
+            "Let the token read the events about items that may be named in this repository.",
+            "REPO",
+        ),
     ] = None
     queues: Annotated[
-        tuple[str, ...], CommandLineOption("Takes such jobs.", None, "--work", QUEUES)
+        tuple[str, ...],
+        CommandLineOption(
+            "Let a worker with the token take jobs of this kind.", None, "--work", QUEUES
+        ),
     ] = ()
     stream: Annotated[
-        bool, CommandLineOption(f"Also publish them in Redis, as {EVENTS_TOPIC}:NAME.")
+        bool, CommandLineOption(f"Also publish its events in Redis, as {EVENTS_TOPIC}:NAME.")
     ] = False
     agent: bool = False
 

@@ -7,7 +7,12 @@ import click
 from click.shell_completion import get_completion_class
 
 from bot import __version__
-from bot.cli.index import COMMANDS_BY_NAME, COMPLETION_VARIABLE, build_prefix_completer
+from bot.cli.index import (
+    COMMANDS_BY_NAME,
+    COMPLETION_VARIABLE,
+    DESCRIBE_ALL_KEY,
+    build_prefix_completer,
+)
 from bot.cli.terminal import json_option
 from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
@@ -20,10 +25,12 @@ from bot.system.terminal import get_program_name
     nargs=-1,
     shell_complete=build_prefix_completer(COMMANDS_BY_NAME),
 )
+@click.option("--all", "describe_all", is_flag=True, help="Describe every command in one line.")
 @click.pass_context
-def help_command(context: click.Context, words: Sequence[str]) -> None:
-    """List the commands, or explain one."""
+def help_command(context: click.Context, words: Sequence[str], describe_all: bool) -> None:
+    """List the commands, or explain COMMAND with its options and examples."""
     context = context.find_root()
+    context.meta[DESCRIBE_ALL_KEY] = describe_all
     for name in words:
         if not isinstance(group := context.command, click.Group):
             break
@@ -60,7 +67,11 @@ def completion_command(context: click.Context, shell: str) -> None:
 @click.command("version")
 @json_option()
 def version_command() -> None:
-    """Print the versions of ecos, its fold and its rules."""
+    """Print the versions of ecos, of its fold and its rules, and of Python.
+
+    The fold is the code that computes the state from the log, and the rules decide what ecos does. Their versions
+    tell whether two installations can share a ledger.
+    """
     from bot.cli.output.formatting import show_result  # noqa: PLC0415 `ecos help` is quicker without them
     from bot.orchestrator.rules.ruleset import RULES_VERSION  # noqa: PLC0415
     from bot.state.fold.evolve import FOLD_VERSION  # noqa: PLC0415

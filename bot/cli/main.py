@@ -20,6 +20,7 @@ from bot.cli.index import (
     COMMANDS_BY_NAME,
     COMMENT_COMMANDS_MODULE,
     COMPLETION_VARIABLE,
+    DESCRIBE_ALL_KEY,
     EVERYDAY_HEADING,
     UNQUOTED_ITEM_HINT,
     Entry,
@@ -73,9 +74,9 @@ class LazyCommandGroup(click.Group):
         if command is None:
             from bot.cli.plans.comment_commands import catalogue_command  # noqa: PLC0415
 
-            return catalogue_command(cmd_name)
-        if entry and entry.example:
-            command.epilog = command.epilog or f"\b\nExample:\n  {entry.example_command_line}"
+            command = catalogue_command(cmd_name)
+        if command and entry:
+            _attach_examples(command, entry)
         return command
 
     def resolve_command(
@@ -95,17 +96,12 @@ class LazyCommandGroup(click.Group):
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        name_width = max(map(len, COMMANDS_BY_NAME))
-        summary_width = max(len(entry.summary) for entry in COMMANDS_BY_HEADING[EVERYDAY_HEADING])
-        for heading, entries in COMMANDS_BY_HEADING.items():
-            formatter.write(f"\n{_apply_style(f'{heading}:', bold=True)}\n")
-            for entry in entries:
-                summary = entry.summary
-                if heading == EVERYDAY_HEADING:
-                    summary = f"{summary:{summary_width}}  {_apply_style(entry.example_command_line, dim=True)}"
-                formatter.write(
-                    f"  {_apply_style(entry.name.ljust(name_width), fg='cyan')} {summary}\n"
-                )
+        """Describe the everyday commands, and name the others. For ``ecos help --all``, describe all."""
+        if ctx.meta.get(DESCRIBE_ALL_KEY):
+            _describe_all_commands(formatter)
+        else:
+            _describe_everyday_commands(formatter)
+            _name_other_commands(formatter)
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
         from click.shell_completion import CompletionItem  # noqa: PLC0415
@@ -115,6 +111,56 @@ class LazyCommandGroup(click.Group):
         )
         completions = [CompletionItem(entry.name, help=entry.summary) for entry in matching_entries]
         return completions + click.Command.shell_complete(self, ctx, incomplete)
+
+
+def _describe_all_commands(formatter: click.HelpFormatter) -> None:
+    name_width = max(map(len, COMMANDS_BY_NAME))
+    for heading, entries in COMMANDS_BY_HEADING.items():
+        _write_heading(formatter, heading)
+        for entry in entries:
+            name = _apply_style(entry.name.ljust(name_width), fg="cyan")
+            formatter.write(f"  {name}  {entry.summary}\n")
+
+
+def _describe_everyday_commands(formatter: click.HelpFormatter) -> None:
+    entries = COMMANDS_BY_HEADING[EVERYDAY_HEADING]
+    name_width = max(len(entry.name) for entry in entries)
+    summary_width = max(len(entry.summary) for entry in entries)
+    _write_heading(formatter, EVERYDAY_HEADING)
+    for entry in entries:
+        name = _apply_style(entry.name.ljust(name_width), fg="cyan")
+        example = _apply_style(entry.list_example_lines()[0], dim=True)
+        formatter.write(f"  {name}  {entry.summary:{summary_width}}  {example}\n")
+
+
+def _name_other_commands(formatter: click.HelpFormatter) -> None:
+    _write_heading(formatter, "Other commands")
+    with formatter.indentation():
+        formatter.write_dl(
+            [
+                (heading, ", ".join(entry.name for entry in entries))
+                for heading, entries in COMMANDS_BY_HEADING.items()
+                if heading != EVERYDAY_HEADING
+            ]
+        )
+
+
+def _write_heading(formatter: click.HelpFormatter, heading: str) -> None:
+    formatter.write(f"\n{_apply_style(f'{heading}:', bold=True)}\n")
+
+
+def _attach_examples(command: click.Command, entry: Entry) -> None:
+    """End the help of ``command``, and that of each of its subcommands, with their examples."""
+    command.epilog = _format_examples(entry.list_example_lines())
+    if isinstance(command, click.Group):
+        for name, subcommand in command.commands.items():
+            subcommand.epilog = _format_examples(entry.list_example_lines(name))
+
+
+def _format_examples(lines: Sequence[str]) -> str:
+    heading = "Example:" if len(lines) == 1 else "Examples:"
+    # Click does not wrap a paragraph that begins with a backspace.
+    return "\n  ".join((f"\b\n{heading}", *lines))
 
 
 def _import_command(entry: Entry) -> click.Command:
@@ -138,15 +184,17 @@ def _apply_style(text: str, *, fg: str | None = None, bold: bool = False, dim: b
 @click.group(
     "ecos",
     cls=LazyCommandGroup,
-    epilog="`ecos help COMMAND` explains a command. The manual is docs/README.md in your copy of ecos.",
+    epilog="`ecos help COMMAND` explains one command, and `ecos help --all` describes all. "
+    "The manual is docs/README.md in your copy of ecos.",
     context_settings={"max_content_width": HELP_WIDTH, "help_option_names": ["-h", "--help"]},
 )
 @click.version_option(__version__, message="ecos %(version)s")
 @click.pass_context
 def ecos(context: click.Context) -> None:
-    """Link issues across GitHub repositories, and see what is done, blocked and ready.
+    """Take a plan from issues to merged pull requests, across your GitHub repositories.
 
-    Start with `ecos scan`, or try `ecos demo`. An item is REPO#12, OWNER/REPO#12 or a URL; in a checkout, 12.
+    An item is an issue or a pull request. Write it as 'REPO#12', 'OWNER/REPO#12' or its URL. In a git checkout,
+    12 is enough.
     """
     get_terminal: Callable[[], Terminal] = context.obj
     entry = COMMANDS_BY_NAME.get(context.invoked_subcommand or "")

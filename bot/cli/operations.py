@@ -149,6 +149,6 @@ def register_operation_subcommand(
         command = group.command(name, params=params, help=show_text.__doc__)(
             pass_settings(run_operation)
         )
-        return json_option(f"One JSON {json_kind}.")(command)
+        return json_option(f"Print the result as one JSON {json_kind}.")(command)
 
     return add_command

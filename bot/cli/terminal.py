@@ -104,7 +104,9 @@ def pass_settings(
     return _inject_environment(Terminal.load_settings, command)
 
 
-def json_option(help_text: str = "One JSON object.") -> Callable[[Decorated], Decorated]:
+def json_option(
+    help_text: str = "Print the result as one JSON object.",
+) -> Callable[[Decorated], Decorated]:
     """Return a decorator that adds the option ``--json`` to a command.
 
     The command gets no argument for it: the functions that print results look up in click's context whether

@@ -2,7 +2,6 @@
 
 import re
 import runpy
-import shlex
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -11,55 +10,47 @@ import click
 import pytest
 
 from bot.cli import main as terminal
-from bot.cli.client.ledger import get_app_or_default
-from bot.cli.index import COMMANDS_BY_NAME, COMMENT_COMMANDS_MODULE, Entry
+from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
-from bot.commands.command import CommandMistake
 from bot.commands.command_spec import CommandPlace
-from bot.commands.parser import parse_terminal_command
 from bot.errors import BrokenInvariant
 from bot.features.mute import commands as mute_commands
-from bot.orchestrator.inputs import name_lookup
-from bot.state.model import State
 from tests.cli.conftest import Ecos
 from tests.lab.sandbox.client import private_key
 
 
-def test_help_lists_everyday_commands_and_all_terminal_commands_of_the_catalogue(
-    ecos: Ecos,
-) -> None:
+def test_help_describes_everyday_commands_and_names_all_others(ecos: Ecos) -> None:
     told = ecos("--help")
 
     assert told.code == 0
-    lines = told.out.partition("Everyday commands:\n")[2].splitlines()
-    assert [line.split()[0] for line in lines[:3]] == ["scan", "up", "status"]
-    assert all(f"  ecos {line.split()[0]}" in line for line in lines[: lines.index("")])
-    listed = {line.split()[0] for line in lines[:-1] if line.startswith("  ")}
-    assert {
-        row.name for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places
-    } <= listed
+    everyday, _, others = told.out.partition("order of use:\n")[2].partition("\nOther commands:\n")
+    names = [line.split()[0] for line in everyday.splitlines()]
+    assert names[:6] == ["demo", "scan", "up", "status", "split", "approve"]
+    assert len(names) == 15
+    assert all(f"  ecos {name}" in everyday for name in names)
+    assert COMMANDS_BY_NAME.keys() - names <= set(re.findall(r"\w+", others))
+    assert COMMANDS_BY_NAME["untrack"].summary not in told.out
     assert max(map(len, told.out.splitlines())) <= terminal.HELP_WIDTH
     assert ecos("help") == told
 
 
-@pytest.mark.parametrize("entry", COMMANDS_BY_NAME.values(), ids=[*COMMANDS_BY_NAME])
-def test_every_example_in_the_command_index_parses(entry: Entry) -> None:
-    words = shlex.split(entry.example_command_line)[1:]
-    context = click.Context(terminal.ecos)
-    while isinstance(context.command, click.Group) and words:
-        if context.command.invoke_without_command and words[0] not in context.command.commands:
-            context.command.make_context(entry.name, words)
-            return
-        name, command, words = context.command.resolve_command(context, words)
-        assert command is not None
-        context = click.Context(command, context, name)
-    if entry.module == COMMENT_COMMANDS_MODULE:
-        grammar = name_lookup.get_thread_grammar(State(), get_app_or_default(State()), None)
-        named = [re.sub(r"^(?=\w+#)", "acme/", word) for word in words]
-        assert not isinstance(parse_terminal_command([entry.name, *named], grammar), CommandMistake)
-    elif not isinstance(context.command, click.Group):
-        assert context.command.make_parser(context).parse_args(words)[1] == []
+def test_help_all_describes_every_command_also_those_of_the_catalogue(ecos: Ecos) -> None:
+    lines = ecos("help", "--all").out.splitlines()
+
+    described = {" ".join(line.split()) for line in lines}
+    assert {f"{entry.name} {entry.summary}" for entry in COMMANDS_BY_NAME.values()} <= described
+    assert {
+        row.name for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places
+    } <= COMMANDS_BY_NAME.keys()
+    assert max(map(len, lines)) <= terminal.HELP_WIDTH
+
+
+def test_help_of_a_subcommand_shows_only_its_own_examples(ecos: Ecos) -> None:
+    assert ecos("help", "log", "backup").out.endswith(
+        "Example:\n    ecos log backup backup.sqlite\n"
+    )
+    assert ecos("help", "backup").out.endswith("Example:\n    ecos backup backup.sqlite\n")
 
 
 @pytest.mark.parametrize("words", ["serve", "link", "agent add", "mute"])
@@ -88,7 +79,6 @@ def test_new_catalogue_entry_automatically_becomes_cli_command(
 
     assert made is not None
     assert made.get_short_help_str().startswith("Stop writing in this thread.")
-    assert "Examples:" in str(made.epilog)
 
 
 @pytest.mark.parametrize(
@@ -116,8 +106,8 @@ def test_help_examples_quote_shell_special_characters(ecos: Ecos) -> None:
     told = "\n".join(ecos(row.name, "--help").out for row in rows)
     typed = [line.strip() for line in told.splitlines() if line.lstrip().startswith("ecos ")]
 
-    assert "ecos link 'WAZAA#12' as needed-by from 'octo/docs#3'" in typed
-    assert "ecos link ITEM [as RELATION] [from ITEM]" in typed
+    assert "ecos link 'web#7' depends-on 'api#12'" in typed
+    assert "Usage: ecos link [OPTIONS] ITEM RELATION OTHER" in told
     assert [line for line in typed if set(re.sub("'.*?'", "", line)) & set("#*<>")] == []
 
 

@@ -16,51 +16,64 @@ _HEAD = """\
 
 # Commands
 
-This page lists the commands for comments, such as `/ecos status`. Most also work on the terminal, as in
-`ecos status 'api#12'`. `ecos --help` lists all commands of the terminal, and `ecos help serve` explains one.
+This page describes the commands that you write in comments on GitHub, such as `/ecos status`. The commands of the
+program `ecos` are in [Commands of the terminal](terminal.md). [Concepts](../concepts.md) explains the terms.
 
 ## In a comment
 
-Write a command as a line of its own in a comment, or in the body of an issue or pull request when
-you open it. A line in a quote, list, table, heading, folded section or code block is not a command.
-`@ecos …` (with the App's own name) works like `/ecos …`, and `/ecos` alone like `/ecos help`. Editing
-a comment runs only the command lines that the edit adds or changes, with the rights of whoever edits.
-A line with invisible characters is refused. A thread gets 20 replies an hour; past them, commands that
-change something still work, and their reactions show it. When `status`, `ready` or `why` is repeated,
-the earlier reply is folded as outdated.
+Write a command on a line of its own, in a comment or in the description of an issue or pull request
+that you are opening. ecos ignores a command inside a quote, list, table, heading, folded section or
+code block, and refuses a line that contains invisible characters. You can write `@ecos`, with the name
+of your App, in place of `/ecos`. `/ecos` alone means `/ecos help`.
 
-An `<item>` is an issue or pull request: `#12`, `api#12`, `api #12`, `acme/api#12` or its URL. WAZAA and
-FLUENCE in the examples are repositories of the demo. Options may be written bare (`as uses`) or with
-dashes (`--as uses`, `--as=uses`).
+When you edit a comment, ecos runs only the command lines that your edit adds or changes. It runs them
+with your rights, even if somebody else wrote the comment.
+
+ecos replies at most 20 times an hour in one issue or pull request. Beyond that limit, commands that change
+something still work, and ecos shows the result only as a reaction to your comment. When you repeat `status`,
+`ready` or `why`, ecos folds its earlier reply as outdated.
+
+In the commands below, `<item>` is an issue or pull request. Write it as `#12`, `api#12`, `api #12`,
+`acme/api#12` or its URL. Square brackets mark what you can leave out. You can write an option without
+dashes (`as uses`) or with them (`--as uses`, `--as=uses`). WAZAA and FLUENCE in the examples are
+repositories of the demo.
+
+Each command needs one of GitHub's roles in the repository, or a higher one. From the lowest to the highest,
+the roles are read, triage, write, maintain and admin.
 
 ## On the terminal
 
-Commands run on the machine of `ecos serve`, and need no rights on GitHub. Those that only read the
-ledger also work while it is stopped. [Agents](../agents.md#add-an-agent) on other machines set
-`ECOS_URL` and `ECOS_TOKEN`.
+Most of these commands also work [on the terminal](terminal.md), as in `ecos status 'api#12'`. Run them on the
+machine where the bot runs; there they need no role on GitHub. Commands that only read ecos's database, the
+ledger, also work while the bot is stopped. An [agent](agents.md#add-an-agent) on another machine sets `ECOS_URL`
+and `ECOS_TOKEN` to reach the bot.
 
-On a terminal, output has tables, colour and links; `NO_COLOR` turns colour off. A pipe gets plain lines,
-and scripts should use [`--json`](scripts.md). For shell completion, add
-`eval "$(ecos completion bash)"` to `~/.bashrc`;
-`ecos help completion` has the lines for zsh, fish and PowerShell.
+On a terminal, the output has tables, colour and links. Set `NO_COLOR` to turn colour off. A pipe gets plain
+lines, and a script should use [`--json`](scripts.md). [`ecos completion`](terminal.md#ecos-completion) lets your
+shell complete commands and options.
 
-In a git checkout, `12` means that issue of its remote `upstream`, or else `origin`: `ecos status 12`.
+In a git checkout, a bare number names an item of that repository, as in `ecos status 12`. ecos takes the
+repository from the remote `upstream`, or from `origin` if there is no `upstream`.
 
-While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
-is set, or `.ecos` is a server's folder. Of two demos they use the newer. After a scan that is newer
-still, `status`, `ready`, `brief`, `graph`, `plan`, `why` and `context` read the scan.
-These never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `run` without a subcommand, `erase`,
-`backup`, `rebuild`, `leave`, `setup`, `agent setup`, and `group init`, `add` and `remove`.
+While `ecos demo` runs, other commands talk to the demo, and say so on standard error. They do not if
+`ECOS_DATA_DIR` or `ECOS_URL` is set, or if `.ecos` in the current folder is the data folder of a server. If two
+demos run, commands use the newer one. If you have run `ecos scan` since that demo started, `status`, `ready`, `brief`,
+`graph`, `plan`, `why` and `context` read the result of the scan instead.
+
+These commands never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `run` without a subcommand,
+`erase`, `backup`, `rebuild`, `leave`, `setup`, `agent setup`, `group init`, `group add` and `group remove`.
 """
 
 _RELATIONS = """
 ## Relations
 
-A relation is a command by itself (`/ecos blocked by #12`), unless it reads as an order, as `close` and `fix` do.
-The same words state a link without a command: as a label (`Depends on: #12, ALIAS#3`), over a list or in a
-table, or said of the item itself in a sentence (`this is blocked by #12`). Case, accents and hyphens do not
-matter, and other usual wordings in English and French are understood. Other mentions *relate*.
-[Links](../links.md) has the rules.
+A relation says how two items are linked. Its words are a command by themselves: `/ecos blocked by #12` links
+this item to #12. That does not hold for words that read as an order, such as `close` and `fix`.
+
+The same words also state a link without any command. They can stand before a colon (`Depends on: #12, api#3`),
+above a list, in a table, or in a sentence about the item itself (`this is blocked by #12`). Case, accents and
+hyphens do not matter, and ecos understands other usual wordings in English and French too. Any other mention of
+an item has the relation `relates`. [Links](links.md) has all the rules.
 
 | relation | said of this item | said of the other item |
 |---|---|---|
@@ -79,12 +92,15 @@ def render_commands_page() -> str:
 
 def _render_command_section(row: CommandSpec[Any]) -> str:
     examples = "".join(f"    {example}\n" for example in (*row.examples, *row.natural))
-    places = " and ".join(place.value for place in CommandPlace if place in row.places)
-    more = f"{row.render_permission_note()}; " if row.has_more else ""
+    exception = f" ({row.render_permission_note()})" if row.has_more else ""
+    sentences = [f"This command needs the role {row.permission.name.lower()}{exception}."]
+    if not row.acting:
+        sentences.append("It only answers, and changes nothing.")
+    if CommandPlace.TERMINAL in row.places:
+        sentences.append(f"It also works [on the terminal](terminal.md#ecos-{row.name}).")
     return (
         f"\n## {row.name}\n\n`{row.usage}`\n\n{row.render_help()}\n\n"
-        f"Needs {row.permission.name.lower()}; {more}{'acts' if row.acting else 'only answers'}; "
-        f"in {places}.\n\n{examples}"
+        f"{' '.join(sentences)}\n\n{examples}"
     )
 
 

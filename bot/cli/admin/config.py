@@ -46,10 +46,12 @@ def config_command() -> None:
 @click.option(
     "--kind",
     type=click.Choice([kind.value for kind in FileKind]),
-    help="Where ecos will read it. Without this option, its name and folder decide.",
+    help="Whose configuration FILE is. Without this option, its name and folder decide.",
 )
 @click.option(
-    "--repository", metavar="OWNER/NAME", help="The repository that it is in, to check names, too."
+    "--repository",
+    metavar="OWNER/NAME",
+    help="The repository that FILE is in. With it, the names in the file are checked too.",
 )
 @json_option()
 def check_command(file: Path, kind: str | None, repository: str | None) -> int:

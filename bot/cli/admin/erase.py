@@ -104,16 +104,18 @@ class ErasureSelection:
 
 @click.command("erase")
 @click.argument("subject")
-@click.option("--why", default="asked for", help="Stored in the log with your name.")
+@click.option(
+    "--why", default="asked for", help="Your reason, which is stored in the log with your name."
+)
 @click.option("--yes", is_flag=True, help="Erase without a question, as a script has to.")
 @json_option()
 @pass_environment
 def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: bool) -> None:
-    """Erase the texts of an item and its comments (WAZAA#29), of one comment or review (its address), of a delivery
-    (its GUID) or of a repository (WAZAA). With an item or a repository, the notes of its sessions are erased too.
+    """Erase stored texts permanently from the ledger of this bot. GitHub keeps its own copies.
 
-    They are deleted permanently from the ledger of this bot; GitHub keeps its own copies. The command shows the texts
-    and asks before it erases them.
+    SUBJECT is an item with its comments ('api#12'), one comment or review (its URL), a webhook's delivery (its
+    GUID), or a whole repository (api). With an item or a repository, the notes of its sessions are erased too. The
+    command shows the texts, and asks before it erases them.
     """
     with open_ledger_reader(environment) as history:
         selection = _resolve_subject(subject, history)

@@ -25,14 +25,33 @@ from bot.record import codec
 
 @click.command("events")
 @click.option("-f", "--follow", is_flag=True, help="Wait for new events, also across restarts.")
-@click.option("--after", metavar="CURSOR", help="An event's id, an index of the log, or 'now'.")
 @click.option(
-    "--type", "types", multiple=True, help=f"Only these: {', '.join(list_event_types())}."
+    "--after",
+    metavar="CURSOR",
+    help="Begin after this point: an event's id, an index of the log, or 'now'.",
 )
-@click.option("--repository", "names", multiple=True, help="Only those with an item there.")
-@json_option("One CloudEvent on each line.")
-@click.option("--format", "form", type=click.Choice([*FORMATS]), help="JSON lines of this kind.")
-@click.option("--group", metavar="NAME", help="Go on where this consumer group stopped.")
+@click.option(
+    "--type",
+    "types",
+    multiple=True,
+    help=f"Print only events of these types: {', '.join(list_event_types())}.",
+)
+@click.option(
+    "--repository",
+    "names",
+    multiple=True,
+    help="Print only the events about an item of this repository.",
+)
+@json_option("Print each event as one line of JSON, in the CloudEvents format.")
+@click.option(
+    "--format",
+    "form",
+    type=click.Choice([*FORMATS]),
+    help="Print each event as one line of JSON in this format.",
+)
+@click.option(
+    "--group", metavar="NAME", help="Go on after the last event that was read under this name."
+)
 @pass_settings
 def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     """Print what changed, the oldest first: links, blockers, plans, drafts and checks.

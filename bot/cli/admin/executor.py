@@ -16,16 +16,16 @@ from bot.errors import Misconfigured
     "--group",
     metavar="FILE",
     required=True,
-    help="executor.yml, from `ecos group init --consensus-algorithm pbft`.",
+    help="The file executor.yml, which `ecos group init --consensus-algorithm pbft` wrote.",
 )
 @click.option("--shared", type=int, multiple=True, hidden=True)
 @pass_settings
 def executor_command(environment: Mapping[str, str], group: str, shared: tuple[int, ...]) -> None:
     """Run the executor of a PBFT group until SIGTERM or Ctrl-C.
 
-    It alone has the App's key. It writes on GitHub what a quorum of the replicas has committed, and gives them tokens
-    that only read. Whoever runs it is trusted. The settings are those of `ecos serve`.
-    See docs/reference/machines.md#pbft.
+    The executor is the only process of the group that has the App's key, so you must trust whoever runs it. It
+    writes on GitHub what a quorum of the replicas has agreed on, and gives the replicas tokens that can only read.
+    The settings are those of `ecos serve`. See docs/reference/machines.md#pbft.
     """
     file = read_member_file(Path(group))
     if not isinstance(file, PbftFile) or not file.is_executor:

@@ -47,7 +47,10 @@ def group_command() -> None:
 @json_option()
 @pass_environment
 def status_command(environment: Mapping[str, str]) -> int:
-    """Show who leads, who is up, and who has lied. The exit code is 1 unless all is well."""
+    """Show which member leads the group, which members are up, and which were caught lying (with PBFT).
+
+    The exit code is 1 unless all is well.
+    """
     status = send_group_request(environment, "status")
     lies = ("\n" + "\n  ".join(render_lie_proof(lie)) for lie in status.lies)
     lines = (
@@ -68,7 +71,7 @@ def status_command(environment: Mapping[str, str]) -> int:
 @json_option()
 @pass_environment
 def add_command(environment: Mapping[str, str], member: str, folder: Path) -> None:
-    """Make the files for a new member. It votes once it runs and has copied the log."""
+    """Make the files for a new member of the group. The member gets a vote once it runs and has copied the log."""
     refuse_if_pbft(environment)
     seat = parse_seat(member)
     files = GroupFolder(folder)
@@ -96,7 +99,7 @@ def remove_command(environment: Mapping[str, str], name: str) -> None:
 @json_option()
 @pass_environment
 def transfer_command(environment: Mapping[str, str], name: str) -> None:
-    """Make this member the leader."""
+    """Make the member NAME the leader of the group."""
     refuse_if_pbft(environment, _NO_TRANSFER_IN_PBFT)
     status = send_group_request(environment, "transfer", name=name)
     show_result(status, [f"{status.leader} leads."])

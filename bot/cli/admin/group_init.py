@@ -52,7 +52,7 @@ folder_option = click.option(
     type=click.Path(file_okay=False, path_type=Path),
     default="ecos-group",
     show_default=True,
-    help="Where the files of the group are.",
+    help="The folder with the files of the group.",
 )
 algorithm_option = click.option(
     "--consensus-algorithm",
@@ -68,12 +68,18 @@ def add_etcd_options(command: Callable[..., None]) -> Callable[..., None]:
             "--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft."
         ),
         click.option(
-            "--etcd-ca", type=_EXISTING_FILE, help="The authority of etcd's certificates."
+            "--etcd-ca",
+            type=_EXISTING_FILE,
+            help="The certificate of the authority that signed etcd's certificates.",
         ),
         click.option(
             "--etcd-certificate", type=_EXISTING_FILE, help="The client certificate for etcd."
         ),
-        click.option("--etcd-key", type=_EXISTING_FILE, help="Its key."),
+        click.option(
+            "--etcd-key",
+            type=_EXISTING_FILE,
+            help="The private key of the client certificate for etcd.",
+        ),
     )
     for option in reversed(options):
         command = option(command)
@@ -87,7 +93,11 @@ def add_etcd_options(command: Callable[..., None]) -> Callable[..., None]:
     "--from", "backup", type=_EXISTING_FILE, help="Begin with this file from `ecos backup`."
 )
 @algorithm_option
-@click.option("--executor", metavar="HOST:PORT", help="With pbft: where the replicas reach it.")
+@click.option(
+    "--executor",
+    metavar="HOST:PORT",
+    help="With pbft, the address at which the replicas reach the executor.",
+)
 @add_etcd_options
 @json_option()
 @pass_environment

@@ -12,17 +12,17 @@ from bot.operations import DROP_JOB, LIST_JOBS, RETRY_JOB
 
 
 @click.group("jobs", invoke_without_command=True)
-@json_option("One JSON array.")
+@json_option("Print the result as one JSON array.")
 @click.pass_context
 def jobs_command(context: click.Context) -> None:
-    """List the jobs for crews and imports, and retry or drop dead ones."""
+    """List the jobs of workers, and retry or drop dead jobs, which have used up their attempts."""
     if context.invoked_subcommand is None:
         context.invoke(list_command)
 
 
 @register_operation_subcommand(jobs_command, LIST_JOBS)
 def list_command(_: Nothing, rows: list[JobRow]) -> None:
-    """List those that wait, run or are dead."""
+    """List the jobs that wait, that run, or that are dead because they have used up their attempts."""
     print_safe_text("\n".join(map(_format_job, rows)) or "There are no jobs.")
     if any(row.state is JobState.DEAD for row in rows):
         print_safe_text("\nDead jobs wait for `ecos jobs retry ID` or `ecos jobs drop ID`.")
@@ -30,13 +30,16 @@ def list_command(_: Nothing, rows: list[JobRow]) -> None:
 
 @register_operation_subcommand(jobs_command, RETRY_JOB)
 def retry_command(job: JobId, _: Nothing) -> None:
-    """Give a dead job new attempts."""
+    """Give new attempts to the job ID, which has used up its attempts."""
     print_safe_text(f"Job {job.name} is tried again.")
 
 
 @register_operation_subcommand(jobs_command, DROP_JOB)
 def drop_command(job: JobId, _: Nothing) -> None:
-    """Go on without a worker: a draft is matched by words, and the bot reads a page itself."""
+    """Drop the job ID, so that the bot goes on without a worker.
+
+    The bot then writes a draft by comparing words, without a model, or reads the page of an import itself.
+    """
     print_safe_text(f"Job {job.name} is dropped.")
 
 

@@ -50,7 +50,10 @@ def log_command() -> None:
 @json_option()
 @pass_environment
 def verify_command(environment: Mapping[str, str], export: str | None) -> int:
-    """Check order, gaps, times and hashes; in a ledger also every text."""
+    """Check that the log's entries are in order and complete, and that their times and hashes are right.
+
+    In a ledger, it also checks every stored text. An exported log has no texts.
+    """
     if export is not None:
         with _open_export_file(export, "rb") as lines:
             check = verify_export(lines)
@@ -62,11 +65,11 @@ def verify_command(environment: Mapping[str, str], export: str | None) -> int:
 
 
 @log_command.command("export")
-@click.option("--to", metavar="FILE", help="Where to write it; standard output otherwise.")
-@json_option("With --to, one JSON object that says what was written.")
+@click.option("--to", metavar="FILE", help="Write to this file instead of standard output.")
+@json_option("With --to, print one JSON object that says what was written.")
 @pass_environment
 def export_command(environment: Mapping[str, str], to: str | None) -> None:
-    """Write the log as JSON lines: without texts, and the same bytes each time."""
+    """Write the log as lines of JSON, without the texts that people wrote. The same log gives the same bytes."""
     with open_ledger_reader(environment) as history:
         if to is None:
             history.export(sys.stdout.buffer.write)
@@ -193,8 +196,8 @@ def _copy_ledger_and_companions(
 def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
     """Verify the log, rebuild the state and all decisions from it, and compare them with what is stored.
 
-    What an earlier version stored cannot be compared; that is said, and is no failure. A ledger without any snapshot
-    or decision fails.
+    What an earlier version of ecos stored cannot be compared. The command says so, and does not fail for that. It
+    fails if the ledger has no snapshot and no decision to compare.
     """
     assert check
     with open_ledger_reader(environment) as history:

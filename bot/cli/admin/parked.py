@@ -22,7 +22,7 @@ from bot.state.views import WaitingRow, list_parked_causes
 
 
 @click.group("parked", invoke_without_command=True)
-@json_option("One JSON array.")
+@json_option("Print the result as one JSON array.")
 @click.pass_context
 def parked_command(context: click.Context) -> None:
     """List the webhooks that could not be handled, and retry or drop them."""
@@ -31,10 +31,10 @@ def parked_command(context: click.Context) -> None:
 
 
 @parked_command.command("list")
-@json_option("One JSON array.")
+@json_option("Print the result as one JSON array.")
 @pass_environment
 def list_command(environment: Mapping[str, str]) -> None:
-    """List them, the oldest first."""
+    """List the webhooks that ecos could not handle and has parked, the oldest first."""
     with open_ledger_view(environment) as ledger_view:
         rows = list_parked_causes(ledger_view.state)
     if wants_json():
@@ -52,7 +52,10 @@ def list_command(environment: Mapping[str, str]) -> None:
 @json_option()
 @pass_environment
 def retry_command(environment: Mapping[str, str], cause: str) -> None:
-    """Decide CAUSE again: its id, or the GUID of its delivery."""
+    """Try again to handle a parked webhook.
+
+    CAUSE is the id that `ecos parked list` shows, or the GUID of the delivery.
+    """
     _retry_or_drop(environment, cause, UnparkChoice.RETRY)
 
 
@@ -61,7 +64,10 @@ def retry_command(environment: Mapping[str, str], cause: str) -> None:
 @json_option()
 @pass_environment
 def drop_command(environment: Mapping[str, str], cause: str) -> None:
-    """Drop CAUSE: it is not tried again, but stays in the log."""
+    """Give up a parked webhook: ecos does not try it again, but keeps it in the log.
+
+    CAUSE is the id that `ecos parked list` shows, or the GUID of the delivery.
+    """
     _retry_or_drop(environment, cause, UnparkChoice.DROP)
 
 

@@ -62,9 +62,23 @@ class Options:
 
 
 @click.command("receive")
-@click.option("--event", required=True, metavar="NAME", help="GitHub's event: issue_comment, …")
-@click.option("--payload", required=True, metavar="FILE", help="Its JSON; - for standard input.")
-@click.option("--delivery", metavar="GUID", help="Its X-GitHub-Delivery; a new one otherwise.")
+@click.option(
+    "--event",
+    required=True,
+    metavar="NAME",
+    help="The name of GitHub's event, such as issue_comment.",
+)
+@click.option(
+    "--payload",
+    required=True,
+    metavar="FILE",
+    help="The file with the event's JSON; - reads standard input.",
+)
+@click.option(
+    "--delivery",
+    metavar="GUID",
+    help="The value of the header X-GitHub-Delivery. The default is a new one.",
+)
 @click.option("--dry-run", is_flag=True, help="Only show what would be decided; write nothing.")
 @click.option("--offline", is_flag=True, help="With --dry-run: ask GitHub nothing either.")
 @json_option()

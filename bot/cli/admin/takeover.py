@@ -21,9 +21,11 @@ NOTHING_TO_DO_MESSAGE = "Nothing to do: this installation does not stand back."
 @json_option()
 @pass_settings
 def takeover_command(environment: Mapping[str, str]) -> None:
-    """Go on with this installation, which stands back since another one writes with the same account.
+    """Make this installation of ecos the one that writes on GitHub.
 
-    The bot must be running. If the other installation still runs, it stands back in turn.
+    If two installations use the same account in a repository, one of them stands back and writes nothing. Run this
+    command on the one that stands back, while its bot is running. If the other installation still runs, it then
+    stands back instead.
     """
     took_over = call_as_operator(environment, TAKE_OVER, Nothing())
     message = TOOK_OVER_MESSAGE if took_over else NOTHING_TO_DO_MESSAGE

@@ -45,14 +45,14 @@ from bot.system.signals import add_stop_signal_handler
     type=click.IntRange(1, 16),
     default=JOBS_PER_QUEUE,
     show_default=True,
-    help="Jobs of each queue that run at once.",
+    help="How many jobs of each queue run at once.",
 )
 @pass_settings
 def worker_command(environment: Mapping[str, str], slots: int) -> None:
-    """Run crews and read pages of imports for a bot, until SIGTERM or Ctrl-C.
+    """Do jobs for a bot until SIGTERM or Ctrl-C: write drafts with a model (crews), and read repositories (imports).
 
-    It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key.
-    See docs/reference/machines.md.
+    Set ECOS_URL to the bot's address, and ECOS_TOKEN to a token from `ecos token add NAME --work crews`. A worker
+    does not need the App's key. See docs/reference/machines.md.
     """
     if not read_variables_with_defaults(environment)["ECOS_TOKEN"]:
         raise Misconfigured(

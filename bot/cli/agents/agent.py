@@ -25,7 +25,10 @@ def _split_repository_lists(row: AgentRow) -> AgentRow:
 
 @register_operation_subcommand(agent_command, ADD_AGENT, _split_repository_lists)
 def add_command(_: AgentRow, added: AddAgentResult) -> None:
-    """Register an agent, and print its token this once. One from ecosystem.yml needs no options."""
+    """Register the agent NAME, and print its token, which is shown only this once.
+
+    An agent that ecosystem.yml describes needs no options.
+    """
     print_safe_text(added.token)
     click.echo(
         f"{_format_agent(added.agent)}\nGive it the token as ECOS_TOKEN; it is not shown again.",

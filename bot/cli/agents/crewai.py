@@ -87,20 +87,22 @@ FORM_TEAM_OPTIONS = (
         ["--skills"],
         type=click.Choice([mix.value for mix in TeamGoal], case_sensitive=False),
         default=TeamGoal.DIVERSE.value,
-        help="The best score (default), the fewest members, or the best score without diversity.",
+        help="Choose the team with the best score (diverse, the default), the fewest members "
+        "(covering), or the best score without counting diversity (specialised).",
     ),
     click.Option(
         ["--size"],
         default="optimal",
         metavar="optimal|N",
         callback=_parse_size_option,
-        help="Members.",
+        help="The number of members of the team.",
     ),
     click.Option(
         ["--weights"],
         metavar="NAME=W,…",
         callback=_parse_weights_option,
-        help=f"Default: {','.join(f'{name}={weight}' for name, weight in DEFAULT_WEIGHTS.items())}",
+        help=f"The weights of a team's score. "
+        f"The default is {','.join(f'{name}={weight}' for name, weight in DEFAULT_WEIGHTS.items())}",
     ),
 )
 ASSIGN_TASKS_OPTIONS = (
@@ -110,9 +112,14 @@ ASSIGN_TASKS_OPTIONS = (
             [algorithm.value for algorithm in AssignmentAlgorithm], case_sensitive=False
         ),
         default=AssignmentAlgorithm.HUNGARIAN.value,
-        help="The best assignment (default), or one item after the other.",
+        help="Find the best assignment overall (hungarian, the default), or assign one item after the "
+        "other.",
     ),
-    click.Option(["--apply"], is_flag=True, help="Offer the items, for 24 hours."),
+    click.Option(
+        ["--apply"],
+        is_flag=True,
+        help="Offer each item to its assignee for 24 hours, instead of only printing the result.",
+    ),
 )
 
 
@@ -299,8 +306,10 @@ MODES: tuple[CrewaiMode, ...] = (
     ),
 )
 SHARED_OPTIONS = (
-    click.Option(["--issue"], metavar="REF", help="Only work for this issue, such as 'WAZAA#29'."),
-    click.Option(["--json", "as_json"], is_flag=True, help="One JSON object."),
+    click.Option(
+        ["--issue"], metavar="REF", help="Consider only the work of this plan, such as 'api#12'."
+    ),
+    click.Option(["--json", "as_json"], is_flag=True, help="Print the result as one JSON object."),
 )
 
 

@@ -27,9 +27,10 @@ from bot.operations import TOOLS
 @click.command("mcp")
 @pass_environment
 def mcp_command(environment: Mapping[str, str]) -> None:
-    """Offer the tools of agents to an MCP client over stdio.
+    """Offer the tools of ecos to a coding agent, as an MCP server on standard input and output.
 
-    It needs an agent's token in ECOS_TOKEN. ECOS_URL or ECOS_DATA_DIR names another bot than your installation's.
+    The agent starts this command itself; `ecos agent setup` writes its configuration. It needs an agent's token in
+    ECOS_TOKEN. To use another bot than that of your installation, set ECOS_URL or ECOS_DATA_DIR.
     """
     if not read_remote_settings(
         read_variables_with_defaults(environment)

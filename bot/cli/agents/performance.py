@@ -35,9 +35,14 @@ OPTIONS = (
         ["--metrics"],
         default="coordination-efficiency",
         metavar="NAME,…",
-        help="coordination-efficiency (all), work, runner, crews, or single columns.",
+        help="What to report: coordination-efficiency (everything), work, runner, crews, or single "
+        "columns.",
     ),
-    click.Option(["--since"], metavar="TIME", help="Only since then, such as 2026-11-05 or 7d."),
+    click.Option(
+        ["--since"],
+        metavar="TIME",
+        help="Report only on the time since then, such as 2026-11-05 or 7d.",
+    ),
 )
 EXAMPLE_HINT = (
     "For an example, run `ecos demo --story agents --once --keep DIR` and set ECOS_DATA_DIR=DIR."

@@ -99,12 +99,16 @@ class RunGroup(click.Group):
     subcommand_metavar="[PLAN | COMMAND]",
 )
 @click.argument("plan", cls=PlanArgument, required=False)
-@click.option("--agent", metavar="PROFILE", help="The profile of the agent to start.")
+@click.option(
+    "--agent",
+    metavar="PROFILE",
+    help="The profile of the agent to start, such as kilo or claude. It is required.",
+)
 @click.option(
     "--slots",
     type=click.IntRange(1, runs.MAX_SLOTS),
     metavar="N",
-    help="Agents at a time: 1, or the profile's.",
+    help="Run this many agents at a time. The default is the profile's number, or 1.",
 )
 @click.option(
     "--profiles",
@@ -115,20 +119,22 @@ class RunGroup(click.Group):
 @click.option(
     "--together/--no-together",
     default=None,
-    help="Give PLAN one pull request in each repository. The choice is kept.",
+    help="Collect PLAN's work in one pull request for each repository. ecos remembers the choice.",
 )
 @click.option("--dry-run", is_flag=True, help="Show what would start, with command and prompt.")
 @folder_option
 @click.option("--child", is_flag=True, hidden=True)
-@json_option("One JSON object for each event, or for --dry-run.")
+@json_option("Print one JSON object for each event, or one for the whole --dry-run.")
 @click.pass_context
 def run_command(context: click.Context, /, **given: Any) -> int | None:
     """Start coding agents on ready issues, and open a draft pull request for each.
 
-    With PLAN, only on its work, which it offers to label. An issue without parts runs alone, and needs no label.
-    It needs the running bot, git, and your GitHub token, from `gh` or GH_TOKEN.
-    On another machine, set ECOS_URL and an agent's ECOS_TOKEN.
-    Ctrl-C stops the agents and keeps their work.
+    With PLAN, which is an issue, agents work only on the issues of that plan. If these lack the label that lets
+    agents take them, the command offers to add it. If PLAN has no parts, an agent works on PLAN itself, which needs
+    no label. A profile says which agent to start, and with which limits.
+
+    The command needs the running bot, git, and your GitHub token from `gh` or GH_TOKEN. On another machine than the
+    bot's, set ECOS_URL and an agent's ECOS_TOKEN. Ctrl-C stops the agents and keeps their work.
     """
     return None if context.invoked_subcommand else _start(Options(**given))
 

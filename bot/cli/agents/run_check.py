@@ -27,7 +27,8 @@ from bot.vocabulary import RepoName
 @click.option(
     "--repository",
     metavar="OWNER/NAME",
-    help="Where the token must be able to push. By default, your own with the newest push.",
+    help="Check that the token may push to this repository. The default is the one of yours with "
+    "the newest push.",
 )
 @click.option(
     "--profiles",

@@ -40,15 +40,15 @@ from bot.vocabulary import Language
 
 NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
 _HELP_BY_LIMIT = {
-    "slots": "Agents at a time, for each runner.",
-    "attempts": "For each issue.",
-    "minutes": "For each issue.",
-    "dollars": "For each issue.",
-    "daily_attempts": "For each day (UTC).",
-    "daily_minutes": "For each day (UTC).",
-    "daily_dollars": "For each day (UTC).",
-    "slots_per_repository": "Agents at a time in one repository.",
-    "open_pull_requests": "Start no new issue while so many wait for review.",
+    "slots": "The most agents that each runner runs at a time.",
+    "attempts": "The most attempts that agents may use on one issue.",
+    "minutes": "The most minutes that agents may use on one issue.",
+    "dollars": "The most dollars that agents may use on one issue.",
+    "daily_attempts": "The most attempts that agents may use in one day (UTC).",
+    "daily_minutes": "The most minutes that agents may use in one day (UTC).",
+    "daily_dollars": "The most dollars that agents may use in one day (UTC).",
+    "slots_per_repository": "The most agents that work in one repository at a time.",
+    "open_pull_requests": "Start no new issue while this many pull requests wait for review.",
 }
 _EXHAUSTIBLE_LIMITS = ("attempts", "turns", "minutes", "dollars")
 """The values of a run's ``needs`` which mean that it has used up a limit. ``ecos run retry`` releases these runs."""
@@ -57,7 +57,7 @@ _LIMIT_OPTION_NAMES = [name.replace("_", "-") for name in get_args(runs.LimitNam
 folder_option = click.option(
     "--folder",
     type=click.Path(file_okay=False, path_type=Path),
-    help="For clones, workspaces and logs, in place of your state folder.",
+    help="The folder for clones, workspaces and logs, in place of your state folder.",
 )
 
 
@@ -186,7 +186,9 @@ def _build_limit_option(name: str) -> click.Option:
 
 
 @click.command(
-    "set", params=[*map(_build_limit_option, _HELP_BY_LIMIT)], short_help="Change slots and limits."
+    "set",
+    params=[*map(_build_limit_option, _HELP_BY_LIMIT)],
+    short_help="Change a profile's number of agents and its limits.",
 )
 @click.argument("profile")
 @click.option(
@@ -194,7 +196,7 @@ def _build_limit_option(name: str) -> click.Option:
     type=click.Choice(_LIMIT_OPTION_NAMES),
     metavar="LIMIT",
     multiple=True,
-    help="Go back to the profile's value.",
+    help="Set this limit back to the value in the profile's file.",
 )
 @json_option()
 @pass_settings
@@ -217,12 +219,12 @@ def pause_command(environment: Mapping[str, str], profile: str) -> None:
     _update_profile(environment, profile=profile, paused=True)
 
 
-@click.command("resume", short_help="End a pause.")
+@click.command("resume", short_help="Let a paused profile start agents again.")
 @click.argument("profile")
 @json_option()
 @pass_settings
 def resume_command(environment: Mapping[str, str], profile: str) -> None:
-    """End the pause of PROFILE, and its waits after a failure, so that it is tried now."""
+    """Let the agents of PROFILE start again now, after a pause or while ecos waits after a failure."""
     _update_profile(environment, profile=profile, paused=False)
 
 
@@ -231,9 +233,10 @@ def resume_command(environment: Mapping[str, str], profile: str) -> None:
 @json_option()
 @pass_settings
 def retry_command(environment: Mapping[str, str], profile: str) -> None:
-    """Resume PROFILE, and release each issue whose attempts, repairs, time or money its failures have used up.
+    """Resume PROFILE, and let agents try again the issues on which its failures have used up a limit.
 
-    Each gets its limits again. An agent's own question, a rejected pull request and a stop still wait for you.
+    Each of these issues gets its attempts, repairs, time and money anew. An issue still waits for you if an agent
+    asked a question, if its pull request was rejected, or if a person stopped it.
     """
     remote.call_operation(
         environment, SET, build_operation_arguments(runs.Set, {"profile": profile, "paused": False})
@@ -259,17 +262,20 @@ def retry_command(environment: Mapping[str, str], profile: str) -> None:
 @json_option()
 @pass_settings
 def stop_command(environment: Mapping[str, str], item: str) -> int:
-    """Stop the agent on ITEM, as `/ecos stop` does. No other starts there until `/ecos release`."""
+    """Stop the agent that works on the issue ITEM.
+
+    No agent starts on that issue again until you write `/ecos release` in a comment on it.
+    """
     answer = send_operator_request(environment, {"words": ["stop", item]})
     reply = {"ok": bool(answer.get("done")), "message": answer.get("text", "")}
     return show_and_get_exit_code(reply, lambda _: show_markdown(str(reply["message"])))
 
 
-@click.command("logs", short_help="Print the output for an issue.")
+@click.command("logs", short_help="Print what the agent and the tests wrote for an issue.")
 @click.argument("item")
-@click.option("-f", "--follow", is_flag=True, help="Wait for more.")
+@click.option("-f", "--follow", is_flag=True, help="Keep printing new output as it arrives.")
 @folder_option
-@json_option("One JSON string for each line.")
+@json_option("Print each line as one JSON string.")
 @pass_settings
 def logs_command(
     environment: Mapping[str, str], item: str, follow: bool, folder: Path | None

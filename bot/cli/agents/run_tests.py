@@ -26,9 +26,10 @@ from bot.vocabulary import RepoName
 def tests_command(
     environment: Mapping[str, str], repositories: tuple[str, ...], accept: bool
 ) -> None:
-    """Propose a test command by the files of each repository: uv, pytest, npm, cargo, go or make.
+    """Propose a test command for each repository, judging by its files: uv, pytest, npm, cargo, go or make.
 
-    It runs only once you accept it, and only where the profile has no other.
+    A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
+    for that repository.
     """
     accepted = load_accepted_tests(environment)
     file = locate_accepted_tests(environment)

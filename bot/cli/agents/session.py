@@ -75,55 +75,73 @@ _STRATEGY_DESCRIPTIONS = {
     shell_complete=build_prefix_completer(ACTION_BY_VERB),
 )
 @click.argument("more", nargs=-1, metavar="[TEXT]")
-@click.option("--issue", metavar="ITEM", help="The session's issue, in place of SESSION.")
+@click.option("--issue", metavar="ITEM", help="Name the session by its issue, in place of SESSION.")
 @click.option(
-    f"--{CREATE_ACTION}", is_flag=True, help="Start a session, or join the issue's open one."
+    f"--{CREATE_ACTION}",
+    is_flag=True,
+    help="Start a session, or join the open session of the issue.",
 )
-@click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
+@click.option(
+    "--replicas",
+    type=click.IntRange(1, 100),
+    metavar="N",
+    help="Keep at least this many copies of the session.",
+)
 @click.option(
     "--sync-strategy",
     type=click.Choice([strategy.value for strategy in NoteConsistencyStrategy]),
-    help="A Yjs document (the default), or through the log.",
+    help="Merge the notes in the background (the default), or keep them in one order for all (strong).",
 )
-@click.option("--join", is_flag=True, help="Take part, and read it.")
+@click.option("--join", is_flag=True, help="Join the session, and print it.")
 @click.option("--note", multiple=True, help="Write a note. TEXT may be - for standard input.")
 @click.option("--finding", multiple=True, help="Write down what you found out.")
 @click.option("--decision", multiple=True, help="Write down what was decided.")
 @click.option("--todo", multiple=True, help="Add a task.")
 @click.option("--doing", multiple=True, help="Take the task with this text.")
 @click.option("--done", multiple=True, help="Finish the task with this text.")
-@click.option("--show", is_flag=True, help="Read it, and see which replica is ahead.")
+@click.option(
+    "--show", is_flag=True, help="Print the session, and say which of its copies is ahead."
+)
 @click.option(
     "--size",
     type=click.IntRange(2_000, MAX_SIZE_CHARACTERS),
     metavar="N",
-    help="Characters: 16000.",
+    help="Print at most this many characters. The default is 16000.",
 )
 @click.option("--list", is_flag=True, help="List all sessions, or those of an issue.")
-@click.option("--close", is_flag=True, help="Close it, and propose its findings for the issue.")
-@click.option("--erase", metavar="ID|pad|all", multiple=True, help="Erase permanently.")
+@click.option(
+    "--close",
+    is_flag=True,
+    help="Close the session, and propose its findings as a section of the issue.",
+)
+@click.option(
+    "--erase",
+    metavar="ID|pad|all",
+    multiple=True,
+    help="Erase one note, the shared pad or the whole session permanently.",
+)
 @click.option("--yes", is_flag=True, help="Erase without a question.")
-@click.option(f"--{RESTORE_ACTION}", is_flag=True, help="Read it as it was at --timestamp.")
-@click.option("--timestamp", metavar="TIME", help="Such as 2025-11-05T20:00:00Z.")
+@click.option(
+    f"--{RESTORE_ACTION}", is_flag=True, help="Print the session as it was at --timestamp."
+)
+@click.option(
+    "--timestamp", metavar="TIME", help="The time to restore, such as 2025-11-05T20:00:00Z."
+)
 @click.option("--as-new", is_flag=True, help="Copy what is restored into a new session.")
 @json_option()
 @pass_settings
 def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     """Share notes, findings, decisions and tasks with all who work on one goal.
 
-    \b
-    ecos session list
-    ecos session create 'api#12'
-    ecos session note 'The cache is the cause'    also finding, decision, todo, doing, done
-    ecos session show                             also join, close
-    ecos session restore --timestamp 2025-11-05T20:00:00Z
-    ecos session erase ID
+    ACTION is list, create, join, show, close, restore or erase. To write TEXT into the session, it is note, finding,
+    decision, todo, doing or done. Each ACTION can also be written as an option.
 
-    Each ACTION is an option, too. SESSION is an id or an issue. Leave it out if you can see only one open session;
-    `create` then takes the first master issue.
+    SESSION is the id of a session, or its issue. You can leave it out if you can see only one open session; `create`
+    then takes the first master issue.
 
-    An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
-    """  # noqa: D301 click's mark for lines that stay as they are
+    An agent that runs this command sets ECOS_TOKEN to its token. On another machine than the bot's, it also sets
+    ECOS_URL.
+    """
     typed = _normalize_options(options)
     if "session" in typed:
         typed["session"] = complete_item(typed["session"], environment)

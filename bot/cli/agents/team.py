@@ -34,7 +34,10 @@ def _split_skill_lists(change: ProfileChange) -> ProfileChange:
 
 @register_operation_subcommand(team_command, SET, _split_skill_lists)
 def set_command(_: ProfileChange, now: WorkerSkillProfile) -> None:
-    """Change an agent, or add or change a person (@LOGIN). Offers follow, claims stay."""
+    """Change the skills or the capacity of an agent, or of a person, whose NAME is @LOGIN.
+
+    A person who is not in the team is added. Offers of issues follow the change, and existing claims stay.
+    """
     print_safe_text(
         f"{now.name}: capacity {now.capacity}; skills: {format_skills(dict(now.skills))}"
     )
@@ -42,7 +45,10 @@ def set_command(_: ProfileChange, now: WorkerSkillProfile) -> None:
 
 @register_operation_subcommand(team_command, RESET)
 def reset_command(_: NameArguments, message: str) -> None:
-    """Go back to ecosystem.yml. A person who is not in it is removed."""
+    """Set the skills and the capacity of NAME back to those in ecosystem.yml.
+
+    A person who is not in that file is removed from the team.
+    """
     print_safe_text(message)
 
 

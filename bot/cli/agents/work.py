@@ -8,6 +8,7 @@ import asyncio
 import json
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
+from inspect import cleandoc
 from typing import Any
 
 import click
@@ -15,6 +16,7 @@ import click
 from bot.api.operation import Operation
 from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
+from bot.cli.descriptions import AGENT_SETTINGS_HINT, DESCRIPTIONS
 from bot.cli.operations import (
     build_click_parameters,
     build_operation_arguments,
@@ -42,7 +44,9 @@ TITLES_WITHHELD_NOTE = (
     "an agent may read this."
 )
 FOLLOW_OPTION = click.Option(
-    ["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."
+    ["-f", "--follow"],
+    is_flag=True,
+    help="Keep waiting for new events. This does not keep your claims alive.",
 )
 
 
@@ -66,12 +70,8 @@ def build_tool_command(name: str) -> click.Command | None:
         *build_click_parameters(tool.params),
         *([FOLLOW_OPTION] if tool is claims.INBOX else []),
     ]
-    plan_hint = (
-        "With PLAN, an issue, only work for it. "
-        if any(param.name == "plan" for param in params)
-        else ""
-    )
-    help_text = f"{tool.params.__doc__}\n\n{plan_hint}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
+    description = cleandoc(DESCRIPTIONS.get(name) or tool.params.__doc__ or "")
+    help_text = f"{description}\n\n{AGENT_SETTINGS_HINT}"
     return json_option()(
         click.Command(name, callback=pass_settings(run_tool), params=params, help=help_text)
     )

@@ -78,10 +78,10 @@ STALLED_AFTER_MS = Duration(15 * 60_000)
 @json_option()
 @click.pass_obj
 def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> int:
-    """Check the settings, the ledger, the disk, the running bot, the App on GitHub, the policy and the crews.
+    """Check the settings, the ledger, the disk, the running bot, the App on GitHub, ecosystem.yml and the model.
 
-    A line for each problem (wrong or warn) says how to fix it. Then comes what cannot be checked (skip), and how many
-    checks passed (ok). Exits with 1 if anything is wrong.
+    Each problem gets a line that begins with `wrong` or `warn`, and says how to fix it. Lines with `skip` name what
+    could not be checked, and `ok` counts the checks that passed. The exit code is 1 if anything is wrong.
 
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """

@@ -85,7 +85,7 @@ _NOTHING_CHECKED_MESSAGE = (
     "--group",
     type=click.Path(exists=True, file_okay=False, path_type=Path),
     metavar="FOLDER",
-    help="With the members' .yml files, if it is not ecos-group.",
+    help="The folder with the members' .yml files. The default is ecos-group.",
 )
 @click.option(
     "--parties",
@@ -97,7 +97,7 @@ _NOTHING_CHECKED_MESSAGE = (
     "--accept",
     multiple=True,
     metavar="ID",
-    help="A known finding, or all of a rule. Repeat it for more.",
+    help="Do not fail for this finding, or for any finding of this rule. You can repeat it.",
 )
 @click.option("--strict", is_flag=True, help="Also fail for a warning, and for what is unchecked.")
 @json_option()

@@ -34,24 +34,37 @@ class Options:
 def list_options() -> list[click.Parameter]:
     """Return a click option for each field of :class:`Options` that the user sets."""
     return [
-        _make_repeatable_option("--owner", "NAME", "Serve this user or organization."),
-        _make_repeatable_option("--master", "ITEM", "A master issue; or all, or none."),
+        _make_repeatable_option(
+            "--owner", "NAME", "The GitHub user or organization whose repositories ecos serves."
+        ),
+        _make_repeatable_option(
+            "--master",
+            "ITEM",
+            "Give this issue a roll-up of its work. `all` takes all that ecos proposes, `none` none.",
+        ),
         click.Option(
             ["--adopt/--no-adopt"],
             default=None,
-            help="Let ecos keep all roll-ups, sub-issues, dependencies and checks. --yes alone does not.",
+            help="Let ecos keep all roll-ups, sub-issues, dependencies and checks up to date. --yes alone "
+            "does not allow that.",
         ),
-        _make_repeatable_option("--name", "PATTERN", "Select repositories: 'api-*'."),
-        _make_repeatable_option("--topic", "TOPIC", "Select those with this topic."),
-        _make_repeatable_option("--exclude", "PATTERN", "Leave these out."),
+        _make_repeatable_option(
+            "--name", "PATTERN", "Select the repositories whose names match, such as 'api-*'."
+        ),
+        _make_repeatable_option("--topic", "TOPIC", "Select the repositories with this topic."),
+        _make_repeatable_option(
+            "--exclude", "PATTERN", "Leave out the repositories whose names match."
+        ),
         click.Option(["--forks"], is_flag=True, help="Select forks too."),
         click.Option(["--archived"], is_flag=True, help="Select archived repositories too."),
         click.Option(
             ["--file"],
             type=click.Path(path_type=Path),
-            help="Write the policy there, not to ecosystem.yml.",
+            help="Write the configuration to this file instead of ecosystem.yml.",
         ),
-        click.Option(["--replace"], is_flag=True, help="Replace that file if it exists."),
+        click.Option(
+            ["--replace"], is_flag=True, help="Replace the configuration file if it exists."
+        ),
         click.Option(["--yes"], is_flag=True, help="Ask nothing, and take what ecos proposes."),
     ]
 

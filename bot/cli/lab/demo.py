@@ -111,17 +111,24 @@ class DemoOptions:
 
 
 @click.command("demo")
-@click.option("--once", is_flag=True, help="Play, check the result, and end.")
-@json_option("Print the audit as one JSON object.")
+@click.option("--once", is_flag=True, help="Play the story, check the result, and exit.")
+@json_option("Print the result of the final check as one JSON object.")
 @click.option(
     "--story",
     metavar="FILE",
     help="Play `ecosystem`, `agents`, `run`, `together`, `night`, `first` or a file.",
 )
-@click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
+@click.option(
+    "--sabotage",
+    type=click.Choice(NAMES),
+    help="Break ecos on purpose, to see that the final check notices it.",
+)
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
 @click.option(
-    "--replicas", type=click.Choice((1, 3, 5)), default=1, help="Run a group, and kill its leader."
+    "--replicas",
+    type=click.Choice((1, 3, 5)),
+    default=1,
+    help="Run this many replicas of the bot, and kill their leader during the story.",
 )
 @click.option("--pbft", is_flag=True, help="Run four replicas and an executor, and let one lie.")
 @click.option(
@@ -132,9 +139,12 @@ class DemoOptions:
     help="Send no webhooks: ecos polls with a maintainer's token, or as the App.",
 )
 @click.option(
-    "--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, help="First port to try."
+    "--port",
+    type=click.IntRange(0, 65_535),
+    default=DEFAULT_PORT,
+    help="Listen on this port, or on a later one if it is taken.",
 )
-@click.option("--keep", metavar="FOLDER", help="Keep ledger and journal there.")
+@click.option("--keep", metavar="FOLDER", help="Keep the demo's ledger and journal in this folder.")
 def demo_command(**chosen: Any) -> int:
     """Try ecos on a simulated GitHub with 22 repositories.
 

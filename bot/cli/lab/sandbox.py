@@ -62,16 +62,24 @@ class Options:
 
 @click.command("sandbox")
 @click.option(
-    "--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, help="8030; 0 for any."
+    "--port",
+    type=click.IntRange(0, 65_535),
+    default=DEFAULT_PORT,
+    help="The port to listen on. The default is 8030, and 0 takes any free port.",
 )
 @click.option(
     "--story", metavar="FILE", default=AUDITED_STORY, help="Take the accounts of another story."
 )
 @click.option(
-    "--data", metavar="FOLDER", default=".ecos/sandbox", help="Folder of the key and the tokens."
+    "--data",
+    metavar="FOLDER",
+    default=".ecos/sandbox",
+    help="Write the App's key and the tokens to this folder.",
 )
-@click.option("--webhook", metavar="URL", help="Send webhooks there.")
-@click.option("--secret-file", metavar="FILE", help="Sign them with the secret in this file.")
+@click.option("--webhook", metavar="URL", help="Send webhooks to this address.")
+@click.option(
+    "--secret-file", metavar="FILE", help="Sign the webhooks with the secret in this file."
+)
 @click.option("--no-app", is_flag=True, help="Install no App, to try `ecos init` with a token.")
 @click.option("--git", is_flag=True, help="Serve git repositories, to try `ecos run`.")
 def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:

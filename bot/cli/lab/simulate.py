@@ -53,12 +53,23 @@ SIMULATIONS_BY_NAME: dict[str, type[EcosSimulation | Run | GossipRun]] = {
 
 @click.command("simulate")
 @click.option("--seed", type=int, required=True, help="The same seed gives the same run.")
-@click.option("--minutes", type=MinutesParamType(0.1), default=1.0, show_default=True)
-@click.option("--replicas", type=Replicas(SMALLEST, LARGEST), help="Otherwise the seed decides.")
+@click.option(
+    "--minutes",
+    type=MinutesParamType(0.1),
+    default=1.0,
+    show_default=True,
+    help="How long the faults last, in minutes of virtual time.",
+)
+@click.option(
+    "--replicas",
+    type=Replicas(SMALLEST, LARGEST),
+    help="The number of replicas. Without this option, the seed decides.",
+)
 @click.option(
     "--above",
     type=click.Choice([*SIMULATIONS_BY_NAME, PBFT]),
     default="ecos",
+    help="What the replicas run.",
     show_default=True,
     is_eager=True,
 )

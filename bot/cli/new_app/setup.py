@@ -77,7 +77,8 @@ class Options:
 @click.command("setup")
 @click.option(
     "--url",
-    help="Where the internet reaches ecos: https://ecos.example.org. Without it, ecos polls.",
+    help="The public address of ecos for webhooks, such as https://ecos.example.org. Without it, "
+    "ecos asks GitHub for changes.",
 )
 @click.option(
     "--dashboard", metavar="URL", help="Turn on the dashboard, for browsers at this address."
@@ -86,17 +87,17 @@ class Options:
     "--org",
     default="",
     metavar="NAME",
-    help="An organization owns the App, not you.",
+    help="Let this organization own the App, instead of your account.",
 )
-@click.option("--name", default="", help="The App's name, which nobody else on GitHub has.")
-@click.option("--github", metavar="URL", help="GitHub Enterprise: its address.")
+@click.option("--name", default="", help="The App's name. It must be unique on GitHub.")
+@click.option("--github", metavar="URL", help="The address of your GitHub Enterprise server.")
 @click.option(
     "--public",
     is_flag=True,
-    help="Let other accounts install it, and sign in to the dashboard.",
+    help="Let other accounts install the App, and sign in to the dashboard.",
 )
 @click.option("--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, show_default=True,
-              help="Port of the page on this machine.")  # fmt: skip
+              help="The port of the set-up page on this machine.")  # fmt: skip
 @click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
 @json_option()
 @click.pass_obj

@@ -74,7 +74,9 @@ class _GroupOptions:
 
 @click.command("orchestrate")
 @click.option(
-    "--agents", metavar="NAME,...", help="The members; without it, those of the last run."
+    "--agents",
+    metavar="NAME,...",
+    help="The names of the group's members. The default is those of the last run.",
 )
 @algorithm_option
 @click.option(
@@ -83,9 +85,12 @@ class _GroupOptions:
     help="The members replicate the log themselves (the default), or through etcd.",
 )
 @add_etcd_options
-@click.option("--add", metavar="NAME", multiple=True, help="Add an agent to the running group.")
+@click.option("--add", metavar="NAME", multiple=True, help="Add a member to the running group.")
 @click.option(
-    "--remove", metavar="NAME", multiple=True, help="Remove one, and its copy of the log."
+    "--remove",
+    metavar="NAME",
+    multiple=True,
+    help="Remove a member from the running group, with its copy of the log.",
 )
 @click.pass_obj
 def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:

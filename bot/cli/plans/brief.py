@@ -37,16 +37,21 @@ from bot.vocabulary import DAY, Instant
     metavar="[TIME]",
     is_flag=False,
     flag_value="1d",
-    help="Only what began since then, such as 2026-11-05 or 7d. Alone: 1d.",
+    help="Show only what began since TIME, such as 2026-11-05 or 7d. Without TIME, one day.",
 )
-@click.option("--all", "everything", is_flag=True, help="A line for each signal.")
+@click.option(
+    "--all",
+    "everything",
+    is_flag=True,
+    help="Print a line for every reminder, not only the most urgent ones.",
+)
 @json_option("Print JSON, with all evidence.")
 @pass_environment
 def brief_command(environment: Mapping[str, str], since: str | None, everything: bool) -> None:
     """Say in at most seven lines what needs a person, the most urgent first.
 
-    Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it.
-    docs/reference/plans.md explains the rules.
+    Each line is a reminder, and begins with the name of the rule that raised it. `ecos silence RULE ITEM for 14d`
+    hides a reminder for two weeks. docs/reference/plans.md explains the rules.
     """
     with open_ledger_view(environment) as ledger:
         audience = ledger.build_audience()

@@ -64,7 +64,7 @@ Its wording does not depend on what the token can read, so it reveals to nobody 
 @click.option(
     "--level",
     type=click.Choice([*CheckLevel], case_sensitive=False),
-    help="Take this level, whatever the settings say.",
+    help="Check at this level, whatever the configuration says. Only `gate` can fail.",
 )
 @click.option("--github", is_flag=True, help="Write annotations and a summary for GitHub Actions.")
 @json_option()

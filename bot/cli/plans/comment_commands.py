@@ -5,7 +5,7 @@ the bot.
 """
 
 import re
-from collections.abc import Callable, Container, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -13,6 +13,7 @@ import click
 
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text
@@ -41,16 +42,21 @@ from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.observed import DecisionObservations
 from bot.system.clock import wall_clock
-from bot.system.terminal import get_program_name, shell_join
 from bot.vocabulary import Permission, UserId
 
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
-_EXAMPLE_REPOSITORY = "WAZAA"
-_ITEM_KEYWORDS = {ArgumentSlot.SOURCE: "from", ArgumentSlot.ISSUE: "--issue"}
-"""The arguments that name the item which, in a comment, would be that of the thread."""
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
+
+
+class _FreeFormCommand(click.Command):
+    """A command whose words the parser of comments reads, so that click cannot derive its usage line."""
+
+    usage = ""
+
+    def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
+        return ["[OPTIONS]", *self.usage.split()]
 
 
 def catalogue_command(name: str) -> click.Command | None:
@@ -82,7 +88,7 @@ def _build_comment_only_stub(spec: CommandSpec[Any]) -> click.Command:
 
 
 def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
-    """Build the click command that runs the comment command ``spec`` on the terminal, with its help and examples."""
+    """Build the click command that runs the comment command ``spec`` on the terminal."""
 
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEM_SLOTS & {*spec.slots})
@@ -98,27 +104,14 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
             click.echo(UNQUOTED_ITEM_HINT, err=True)
         return code
 
-    usage = _PLACEHOLDER.sub(
-        lambda placeholder: placeholder[1].upper(), spec.usage.removeprefix("/ecos ")
-    )
-    lines = (
-        *(
-            _format_shell_example(example, ())
-            for example in spec.natural
-            if example.split()[1] == spec.name
-        ),
-        *(_format_shell_example(example, spec.slots) for example in spec.examples),
-    )
-    examples = "\n".join(f"  {line}" for line in dict.fromkeys(lines))
-    command = click.Command(
+    command = _FreeFormCommand(
         spec.name,
         callback=pass_environment(run),
         params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
-        help=f"{spec.render_help()}\n\n\b\n{get_program_name()} {usage}",
-        epilog=f"\b\nExamples:\n{examples}",
-        options_metavar="",
+        help=DESCRIPTIONS.get(spec.name) or spec.render_help(),
         context_settings={"ignore_unknown_options": True},
     )
+    command.usage = USAGES.get(spec.name) or _format_usage(spec)
     return json_option()(_accept_files(command, run) if spec.name == "split" else command)
 
 
@@ -141,7 +134,6 @@ def _accept_files(
 
     command.callback = pass_environment(run)
     command.params += split_file.OPTIONS
-    command.help = f"{command.help}\n\n{split_file.HELP}"
     return command
 
 
@@ -176,19 +168,10 @@ def _complete_items(
     return completed
 
 
-def _format_shell_example(example: str, slots: Container[ArgumentSlot]) -> str:
-    """Rewrite an example of a comment command as a shell command.
-
-    A terminal has no thread, so the items are named in full. Words are quoted, since shells interpret ``#``
-    and ``*``.
-    """
-    words = [
-        f"{_EXAMPLE_REPOSITORY}{word}" if word[0] == "#" else word for word in example.split()[1:]
-    ]
-    for slot, keyword in _ITEM_KEYWORDS.items():
-        if slot in slots and keyword not in words:
-            words += [keyword, f"{_EXAMPLE_REPOSITORY}#29"]
-    return shell_join((get_program_name(), *words))
+def _format_usage(spec: CommandSpec[Any]) -> str:
+    """Return the arguments of a comment command as a terminal's help writes them: ITEM for ``<item>``."""
+    arguments = spec.usage.removeprefix(f"/ecos {spec.name}").strip()
+    return _PLACEHOLDER.sub(lambda placeholder: placeholder[1].upper(), arguments)
 
 
 def _show_answer(reply: CommandReply) -> None:

@@ -233,19 +233,25 @@ def _describe_outcome(outcome: BibliographyCheckOutcome, draft: str) -> str:
 
 
 @click.command("research")
-@click.option("--papers-sync", is_flag=True, expose_value=False, help="The default and only task.")
-@click.option("--domain", metavar="WORDS", help="Also suggest papers about this.")
-@click.option("--issue", metavar="ITEM", help="Without it, each master issue that cites papers.")
+@click.option(
+    "--papers-sync",
+    is_flag=True,
+    expose_value=False,
+    help="Check the references. This is the default, so you can leave it out.",
+)
+@click.option("--domain", metavar="WORDS", help="Also suggest papers about this subject.")
+@click.option(
+    "--issue",
+    metavar="ITEM",
+    help="The issue to check. The default is every master issue that cites papers.",
+)
 @json_option()
 @pass_environment
 def research_command(environment: Mapping[str, str], domain: str | None, issue: str | None) -> int:
     """Check an issue's references, and propose a bibliography.
 
     The running bot sends their titles, authors and ids to arXiv and Crossref. The exit code is 1 if it could not check.
-
-    \b
-    ecos research --papers-sync --domain multi-agent-systems --issue 'WAZAA#29'
-    """  # noqa: D301 click's mark for lines that stay as they are
+    """
     issues = (
         [*_list_masters_citing_papers(environment)] if issue is None else [strip_punctuation(issue)]
     )

@@ -32,16 +32,18 @@ text { text-anchor: middle; dominant-baseline: central }
 
 @click.command("graph")
 @click.argument("item")
-@click.option("--at", metavar="TIME", help="What ecos knew then, e.g. 2026-11-05T20:00:00Z.")
-@click.option("--out", metavar="FILE", help="Write a picture there, as SVG.")
+@click.option(
+    "--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z."
+)
+@click.option("--out", metavar="FILE", help="Write the picture to this file, as SVG.")
 @json_option()
 @pass_environment
 def graph_command(
     environment: Mapping[str, str], item: str, at: str | None, out: str | None
 ) -> None:
-    """Draw ITEM (WAZAA#29, owner/repo#29, or its URL) with what is linked to it within two steps.
+    """Draw ITEM with everything that is linked to it within two steps.
 
-    Without --out it prints a Mermaid flowchart, as it can be pasted into a comment.
+    Without --out, it prints a Mermaid flowchart, which you can paste into a comment on GitHub.
     """
     with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:
         center = ledger.resolve_item(item)

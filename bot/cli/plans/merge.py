@@ -44,18 +44,23 @@ MERGING_OFF_NOTICE = (
 
 @click.command("merge")
 @click.argument("item")
-@click.option("--yes", is_flag=True, help="Do not ask.")
+@click.option("--yes", is_flag=True, help="Merge without asking for confirmation.")
 @click.option("--despite-checks", is_flag=True, help="Merge also if checks fail, or none appear.")
-@click.option("--cancel", is_flag=True, help="Stop what still waits to be merged.")
+@click.option(
+    "--cancel",
+    is_flag=True,
+    help="Cancel the request for the pull requests that are not merged yet.",
+)
 @json_option()
 @pass_settings
 def merge_command(
     environment: Mapping[str, str], item: str, *, yes: bool, despite_checks: bool, cancel: bool
 ) -> int:
-    """Merge the pull request ITEM, or those of the plan ITEM in order, once their checks pass.
+    """Merge the pull request ITEM once its checks pass. If ITEM is a plan, merge its pull requests in order.
 
-    The request holds for the listed commits, for one day. The bot must be running, and goes on after Ctrl+C.
-    The exit code is 1 unless all of them were merged.
+    The command lists the commits and asks first. Your request holds for one day, and only for those commits. The
+    bot must be running, and it goes on merging if you end this command with Ctrl-C. The exit code is 1 unless all
+    the pull requests were merged.
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")

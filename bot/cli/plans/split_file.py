@@ -21,16 +21,10 @@ OPTIONS = (
     click.Option(
         ["--repository"],
         metavar="NAME",
-        help="Where the master issue of a file belongs. A local file needs it.",
+        help="The repository that gets the master issue of FILE. A local file needs this option.",
     ),
     click.Option(["--yes"], is_flag=True, help="Write the master issue of a file without asking."),
 )
-HELP = """In place of an item, name a plan file: ecos makes a master issue from it, or updates that.
-
-\b
-  ecos split api:plans/cards.md
-  ecos split https://github.com/acme/api/blob/main/plans/cards.md
-  ecos split cards.md --repository api"""
 
 
 def split_file(

@@ -58,22 +58,24 @@ OverviewLine = tuple[str, bool]
 
 @click.command("status")
 @click.argument("item", required=False)
-@click.option("--at", metavar="TIME", help="What ecos knew then, e.g. 2026-11-05T20:00:00Z.")
+@click.option(
+    "--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z."
+)
 @click.option(
     "--all",
     "everything",
     is_flag=True,
-    help="All work and links; without ITEM, all open plans and the bot's figures.",
+    help="Show all work and links of ITEM. Without ITEM, show all open plans and the bot's figures.",
 )
 @json_option()
 @pass_environment
 def status_command(
     environment: Mapping[str, str], item: str | None, at: str | None, everything: bool
 ) -> None:
-    """Show the plans by recent progress, or one ITEM: api#12, acme/api#12, or its URL.
+    """Show all plans, those with recent progress first. With ITEM, show that plan, issue or pull request.
 
-    Of a plan it shows as much of the open work as fits on the screen. A pipe always gets all. It works whether the
-    bot runs or not.
+    On a terminal, a plan shows as much of its open work as fits on the screen; a pipe always gets all of it. The
+    command works whether the bot runs or not.
     """
     show_all = everything or not is_stdout_terminal()
     with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:

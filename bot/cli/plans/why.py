@@ -35,10 +35,14 @@ from bot.vocabulary import IssueId
 
 @click.command("why")
 @click.argument("subject")
-@json_option("The entries as the log spells them.")
+@json_option("Print the entries as JSON, as they are stored in the log.")
 @pass_environment
 def why_command(environment: Mapping[str, str], subject: str) -> None:
-    """Explain a delivery (its GUID), an action (its id), a draft (its name), or an item (WAZAA#29) from the log."""
+    """Explain from the log why ecos knows or did something.
+
+    SUBJECT is usually an item, such as 'api#12': ecos then shows where each of its links comes from. It can also be
+    the GUID of a webhook's delivery, the id of an action, or the id of a draft.
+    """
     subject = strip_punctuation(subject)
     with open_ledger_view(environment) as ledger:
         if "#" in subject or "://" in subject:

@@ -43,8 +43,10 @@ from bot.vocabulary import IssueId
 
 @click.command("scan")
 @click.argument("targets", nargs=-1, metavar="[TARGET]...")
-@json_option("One JSON object, with all items and links.")
-@click.option("--web", is_flag=True, help="Then open the dashboard, on this machine only.")
+@json_option("Print one JSON object, with all items and links.")
+@click.option(
+    "--web", is_flag=True, help="Open the dashboard after the scan. Only this machine can reach it."
+)
 @click.pass_obj
 def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     """Read repositories on GitHub, and show their plans, what needs a person, and what can start.

@@ -14,11 +14,16 @@ from bot.config.variables import DEFAULT_DATA_DIR
 
 
 @click.command("up", params=list_options())
-@click.option("--agent", metavar="PROFILE", help="Start this agent, from now on; or none.")
+@click.option(
+    "--agent",
+    metavar="PROFILE",
+    help="Start this coding agent, now and at later starts. `none` starts no agent.",
+)
 @click.option(
     "--model",
     metavar="'ADDRESS NAME VARIABLE'",
-    help="Split plans with this model, from now on; or none. VARIABLE holds its key, and may be left out.",
+    help="Split plans with this language model from now on, or with `none`. The optional VARIABLE "
+    "names the environment variable that holds its key.",
 )
 @click.option("--no-browser", is_flag=True, help="Only print the address of the dashboard.")
 @click.pass_obj
@@ -27,9 +32,9 @@ def up_command(
 ) -> None:
     """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
 
-    The first time, it does what `ecos init` does, and asks for an agent, a model and test commands. Each can be
-    skipped. --yes starts no agent without --agent, and accepts no test command. The token comes from GH_TOKEN,
-    GITHUB_TOKEN or `gh auth token`, and is not stored.
+    The first time, it sets ecos up as `ecos init` does, and asks for an agent, a language model and test commands.
+    You can skip each of these. With --yes, it accepts no test command, and starts an agent only if --agent names
+    one. Your GitHub token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored.
     """
     options = Options(**chosen, command="up")
     folder = choose_data_folder(terminal.environment)

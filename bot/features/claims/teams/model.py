@@ -185,11 +185,16 @@ class ProfileChange:
     skills: Annotated[
         tuple[str, ...] | None,
         CommandLineOption(
-            "All skills, named like labels; '' for none. Levels: 1 to 5, the default.", "A,B=LEVEL"
+            "Replace the skills, which are named like labels; '' removes all. A level is 1 to 5, and "
+            "5 by default.",
+            "A,B=LEVEL",
         ),
     ] = None
     capacity: Annotated[
-        str | None, CommandLineOption("Issues at a time; 0 for no offers. At first: 1.", "N")
+        str | None,
+        CommandLineOption(
+            "How many issues the member takes at a time, at first 1. With 0, ecos offers none.", "N"
+        ),
     ] = None
 
 

@@ -23,23 +23,37 @@ Plan = Annotated[
 Repository = Annotated[
     str,
     Meta(max_length=200, description="only work in this repository"),
-    CommandLineOption("Only work in this repository.", "REPO"),
+    CommandLineOption("Consider only the issues of this repository.", "REPO"),
 ]
 Labels = Annotated[tuple[str, ...], Meta(max_length=20)]
-WithLabels = Annotated[Labels, CommandLineOption("Only issues with all of these.", "NAME")]
-WithoutLabels = Annotated[Labels, CommandLineOption("None with one of these.", "NAME")]
+WithLabels = Annotated[
+    Labels,
+    CommandLineOption(
+        "Consider only issues with this label. If repeated, they need all the labels.", "NAME"
+    ),
+]
+WithoutLabels = Annotated[
+    Labels, CommandLineOption("Leave out issues with this label. You can repeat it.", "NAME")
+]
 Token = Annotated[
     int,
     Meta(ge=1, le=2**53, description="from next or claim"),
-    CommandLineOption("From `next` or `claim`."),
+    CommandLineOption("The token of your claim, which `next` or `claim` printed."),
 ]
 DurationText = Annotated[
     str,
     Meta(max_length=20, description="longest silence: 30m, 2h, 3d"),
-    CommandLineOption("Longest silence: 30m, 2h, 3d.", "TIME", "--for"),
+    CommandLineOption(
+        "End the claim if ecos hears nothing from you for this long, such as 30m, 2h or 3d.",
+        "TIME",
+        "--for",
+    ),
 ]
 NoteText = Annotated[
-    str, CommandLineOption("For the next worker; - reads standard input.", stdin=True)
+    str,
+    CommandLineOption(
+        "A note for whoever works on the issue next; - reads it from standard input.", stdin=True
+    ),
 ]
 
 
@@ -48,7 +62,11 @@ class Ready(Arguments, frozen=True):
 
     plan: Plan | None = None
     repository: Repository | None = None
-    limit: Annotated[int, Meta(ge=1, le=100), CommandLineOption("Lines: 10.")] = 10
+    limit: Annotated[
+        int,
+        Meta(ge=1, le=100),
+        CommandLineOption("List at most this many issues. The default is 10."),
+    ] = 10
     label: WithLabels = ()
     without_label: WithoutLabels = ()
 
@@ -85,7 +103,7 @@ class Next(Arguments, frozen=True):
             le=MAX_WAIT_SECONDS,
             description="seconds to wait for one; below your client's timeout",
         ),
-        CommandLineOption("Wait so long for one.", "SECONDS"),
+        CommandLineOption("If no issue is ready, wait up to this many seconds for one.", "SECONDS"),
     ] = 0
 
 
@@ -111,7 +129,9 @@ class Claim(Arguments, frozen=True):
         tuple[str, ...],
         Meta(description="files or folders that you change, to hear of overlaps"),
         CommandLineOption(
-            "A file or folder that you change, to hear of overlaps.", "PATH", "--path"
+            "A file or folder that you will change. ecos tells you if another claim overlaps it.",
+            "PATH",
+            "--path",
         ),
     ] = ()
 
@@ -123,12 +143,12 @@ class Context(Arguments, frozen=True):
     size: Annotated[
         int,
         Meta(ge=2_000, le=1_000_000, description="characters"),
-        CommandLineOption("Characters: 16000."),
+        CommandLineOption("Print at most this many characters. The default is 16000."),
     ] = 16_000
     untrusted: Annotated[
         bool,
         Meta(description="add texts of people without rights"),
-        CommandLineOption("Add texts of people without triage rights."),
+        CommandLineOption("Also include the texts of people without triage rights."),
     ] = False
 
 
@@ -214,21 +234,28 @@ class Discovered(Arguments, frozen=True):
 
     title: str
     body: Annotated[
-        str, CommandLineOption("Its description; - reads standard input.", stdin=True)
+        str,
+        CommandLineOption(
+            "The new issue's description; - reads it from standard input.", stdin=True
+        ),
     ] = ""
     item: Annotated[
-        Item | None, CommandLineOption("Where you found it, if that is not your only claim.")
+        Item | None,
+        CommandLineOption(
+            "The issue that you were working on. It is needed unless that is your only claim."
+        ),
     ] = None
     token: Token | None = None
     relation: Annotated[
         Literal["part", "blocker", "related"] | None,
         CommandLineOption(
-            "What it is to that issue. It joins its plan.", choices=("part", "blocker", "related")
+            "How the new issue relates to the one that you work on. It joins the same plan.",
+            choices=("part", "blocker", "related"),
         ),
     ] = None
     repository: Annotated[
         Annotated[str, Meta(max_length=200)] | None,
-        CommandLineOption("File it in this one.", "REPO"),
+        CommandLineOption("File the new issue in this repository.", "REPO"),
     ] = None
 
 
@@ -264,11 +291,11 @@ class Done(Arguments, frozen=True):
     token: Token | None = None
     note: NoteText = ""
     pull_request: Annotated[
-        Item | None, CommandLineOption("The one that does the work.", "ITEM")
+        Item | None, CommandLineOption("The pull request that does the issue's work.", "ITEM")
     ] = None
-    not_planned: Annotated[bool, CommandLineOption("Propose to drop it; the note says why.")] = (
-        False
-    )
+    not_planned: Annotated[
+        bool, CommandLineOption("Propose to drop the issue instead. Say why in --note.")
+    ] = False
 
 
 class Inbox(Arguments, frozen=True):
@@ -276,7 +303,9 @@ class Inbox(Arguments, frozen=True):
 
     after: Annotated[
         Annotated[str, Meta(max_length=40, description="an event's id, or 0")] | None,
-        CommandLineOption("Read again after this event; 0 for all.", "ID"),
+        CommandLineOption(
+            "List the events after this one, even if you have seen them. 0 lists all.", "ID"
+        ),
     ] = None
 
 
@@ -296,12 +325,23 @@ class InboxResult(TypedDict):
 
 class AgentRow(Struct, frozen=True):
     name: str
-    repositories: Annotated[tuple[str, ...], CommandLineOption("Where it may work.", "A,B")] = ()
+    repositories: Annotated[
+        tuple[str, ...], CommandLineOption("The repositories in which the agent may work.", "A,B")
+    ] = ()
     user: Annotated[
-        str | None, CommandLineOption("Whose rights it has, once they confirm it.", "LOGIN", "--as")
+        str | None,
+        CommandLineOption(
+            "The GitHub user whose rights the agent gets, once that user confirms it.",
+            "LOGIN",
+            "--as",
+        ),
     ] = None
     bot: Annotated[
-        str | None, CommandLineOption("Its own bot account, whose comments then count.", "LOGIN")
+        str | None,
+        CommandLineOption(
+            "The agent's own bot account on GitHub. ecos then heeds that account's comments.",
+            "LOGIN",
+        ),
     ] = None
     confirmed: bool = False
     has_token: bool = False

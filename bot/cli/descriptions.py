@@ -1,0 +1,176 @@
+"""The terminal's help for commands that are defined for comments or as tools of agents.
+
+Their own texts do not suit a terminal: a comment has a thread, which its help calls "this issue", and the
+description of a tool is kept short for a model. A command that is missing here shows its own text.
+"""
+
+AGENT_SETTINGS_HINT = (
+    "An agent that runs this command sets ECOS_TOKEN to its token. "
+    "On another machine than the bot's, it also sets ECOS_URL."
+)
+
+USAGES = {
+    "split": "ITEM|FILE [WISH]",
+    "approve": "[DRAFT]",
+    "reject": "[DRAFT] [REASON]",
+    "stop": "ITEM",
+    "repair": "ITEM [WORDS]",
+    "plan": "ITEM",
+    "track": "ITEM",
+    "untrack": "ITEM",
+    "link": "ITEM RELATION OTHER",
+    "unlink": "OTHER [as RELATION] from ITEM",
+    "confirm": "OTHER [as RELATION] from ITEM",
+    "undo": "[KIND] [OTHER] from ITEM",
+    "silence": "RULE ITEM [for TIME]",
+    "unsilence": "RULE ITEM",
+    "digest": "ITEM [--stop]",
+    "docs": "KIND --issue ITEM [--since DATE] [--auto-update|--stop]",
+}
+"""The arguments of comment commands on the terminal, where no thread stands in for a missing item."""
+
+DESCRIPTIONS = {
+    "split": """
+        Propose the issues that the plan ITEM lacks, with their dependencies.
+
+        No issue is filed until you accept the proposal with `ecos approve`. To change an open proposal, add a
+        WISH in your own words: a language model then revises it.
+
+        In place of ITEM you can name a FILE with a plan: a local path, REPO:PATH, or its URL on GitHub. ecos
+        then creates a master issue from the file, or updates the one that it created before.
+    """,
+    "approve": """
+        Accept a draft, which is a proposal of ecos that waits for a person.
+
+        If the draft is a split, ecos files its issues. Any other draft is written into the description of its
+        issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open.
+    """,
+    "reject": """
+        Discard a draft, which is a proposal of ecos that waits for a person.
+
+        DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open. You can add a
+        REASON in your own words.
+    """,
+    "drafts": """
+        List the drafts that await approval, each with its id. Also list the sections of issues that ecos keeps
+        up to date.
+    """,
+    "stop": """
+        Stop the agent that `ecos run` started on the issue ITEM.
+
+        Its work is kept. No agent starts on that issue again until you write `/ecos release` in a comment on
+        it.
+    """,
+    "repair": """
+        Send ITEM, a pull request that an agent opened, back to an agent.
+
+        Say in your own WORDS what the agent should change.
+    """,
+    "plan": """
+        List the open pull requests of the plan ITEM in the order in which they can merge.
+
+        Below the list, it shows what each pull request brings, and what the plan still lacks. If ITEM is a pull
+        request, it lists the pull requests around that one.
+    """,
+    "track": """
+        Make the issue ITEM a master issue.
+
+        A master issue gets a roll-up: one comment that shows the progress of its work, and that ecos keeps up
+        to date.
+    """,
+    "untrack": """
+        Stop tracking ITEM, which `ecos track` made a master issue, and delete its roll-up comment.
+    """,
+    "link": """
+        Link two items. The link reads like a sentence: ITEM depends-on OTHER.
+
+        Common relations are depends-on, part-of, implements and relates; docs/reference/commands.md#relations
+        lists all. The form of comments works too, and means the same: OTHER as RELATION from ITEM.
+    """,
+    "unlink": """
+        Remove the links that lead from ITEM to OTHER.
+
+        With a RELATION, such as depends-on, only that link is removed. ITEM RELATION OTHER means the same.
+    """,
+    "confirm": """
+        Count the unconfirmed mentions of OTHER in ITEM as links.
+
+        A mention is unconfirmed if ecos only guesses that it states a link. Your confirmation holds until the
+        text of the mention changes.
+    """,
+    "undo": """
+        Undo the last change that ecos made at ITEM, if it is at most a day old.
+
+        To choose among several changes, name its KIND: link, label, section, updates, summary, changelog,
+        findings, bibliography, lines, split, sub-issue, dependency or adopt. OTHER is the item at the other end
+        of a link.
+    """,
+    "silence": """
+        Hide the reminders of one RULE about ITEM from `ecos brief`, the weekly digest and the dashboard.
+
+        RULE is the word with which the reminder's line begins in `ecos brief`, such as stale. TIME is a number
+        of hours or days, such as 8h or 14d.
+    """,
+    "unsilence": """
+        Show the reminders of one RULE about ITEM again, after `ecos silence` has hidden them.
+    """,
+    "silenced": """
+        List the rules whose reminders `ecos silence` has hidden, and for which items.
+    """,
+    "digest": """
+        Post a comment in the issue ITEM each week, which lists what needs a person. --stop ends these comments.
+    """,
+    "docs": """
+        Propose a section for the description of the issue ITEM. Nothing changes there until you run `ecos
+        approve`.
+
+        KIND says what the section holds. --link-theory compares the plan with its linked work. --updates
+        reports news from linked master issues. --summary sums up the work. --changelog lists what was finished,
+        with --since only from that DATE on. --findings collects the findings of the issue's sessions.
+
+        Two kinds change the plan's own lines instead. --lines proposes edits of them, and --tick lets ecos tick
+        finished lines from now on.
+
+        With --link-theory, --auto-update lets ecos keep the approved section up to date. --stop ends
+        --auto-update or --tick.
+    """,
+    "adopt": """
+        Let ecos keep roll-ups, labels and checks up to date in all repositories of the owner that it serves.
+        --stop withdraws that permission.
+    """,
+    "ready": """
+        List the issues that can start now, the best first, and say who works on the others.
+
+        With PLAN, which is an issue, only the work of that plan is listed.
+    """,
+    "next": """
+        Claim the best ready issue, so that nobody else starts on it.
+
+        With PLAN, which is an issue, only the work of that plan is considered. The answer includes the claim's
+        token, a number that later commands take as --token.
+    """,
+    "claim": """
+        Claim the issue ITEM before you work on it, so that nobody else starts on it.
+
+        With --token, it checks that you still hold that claim, or takes the claim up again after it has
+        expired.
+    """,
+    "block": """
+        Record that ITEM, an issue that you have claimed, depends on BLOCKER, and give up your claim. ITEM is
+        blocked until BLOCKER is done.
+    """,
+    "ask": """
+        Post QUESTION on ITEM, an issue that you have claimed, and give up your claim. The issue is on hold
+        until a person answers.
+    """,
+    "done": """
+        Finish ITEM, an issue that you have claimed.
+
+        With --pull-request, the issue is closed when that pull request is merged. Without one, ecos closes the
+        issue and leaves a comment, which quotes your note if the repository is private.
+    """,
+    "inbox": """
+        List your claims and the issues that are offered to you, and what has happened to them since you last
+        looked.
+    """,
+}
