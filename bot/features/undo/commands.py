@@ -214,7 +214,9 @@ def _drop_acts_caused_by_adoption(
     return [
         act
         for act in recent_acts
-        if act.link is None or state.links[act.link].began_at > adopted_at
+        if act.link is None
+        or act.link not in state.links  # `/ecos unlink` can leave no record of the link.
+        or state.links[act.link].began_at > adopted_at
     ]
 
 

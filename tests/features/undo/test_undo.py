@@ -114,3 +114,13 @@ def test_undo_from_the_terminal_works_on_the_named_issue_and_fails_when_repeated
 
     assert harness.links() == set()
     assert [said.failed for told in harness.told.values() for said in told] == [False, True]
+
+
+def test_undo_after_unlinking_a_commanded_link_says_how_to_link_again() -> None:
+    harness = stated(words="/ecos link FLUENCE#20 as depends-on")
+    harness.say("tom", CHORE, "/ecos unlink FLUENCE#20")
+    harness.run_until_idle()
+    harness.wait(2_000)
+
+    assert "/ecos link FLUENCE#20 as depends-on" in undo(harness)
+    assert harness.links() == set()
