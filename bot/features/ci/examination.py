@@ -43,7 +43,8 @@ class RunExamined(FeatureDetail):
     run: RunSnapshot | None
     """The completed run, or ``None`` if it does not count as a result.
 
-    That is the case if somebody or a newer run cancelled it, or if it is being run again.
+    That is the case if somebody or a newer run cancelled it, if it is being run again, or if it ran
+    nothing but ecos's own Action.
     """
 
 
@@ -97,7 +98,13 @@ async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> 
         return (), ()
     repository = _RepositoryReader(fetcher, request.own, event.source.repository.name)
     run = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
-    if run and run.started and not run.on_default and _are_agents_at_work(request.state):
+    if (
+        run
+        and run.failed
+        and run.started
+        and not run.on_default
+        and _are_agents_at_work(request.state)
+    ):
         # The log may lack the base's result: it came before ecos's first start, or its event is still on the way.
         run = compare_with_base(run, await _fetch_base_runs(run, repository))
     return () if run == event.run else (RunExamined(run),), ()
@@ -120,6 +127,9 @@ async def _examine_jobs(
     jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
     if any(job.run_attempt > run.attempt for job in jobs):
         return None
+    # A job of ecos's Action fails for an open dependency, which says nothing about the code.
+    has_own_job = any(ci.is_own_check(job.name) for job in jobs)
+    jobs = [job for job in jobs if not ci.is_own_check(job.name)]
     failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
     if cancelled:
@@ -133,6 +143,9 @@ async def _examine_jobs(
         failed_jobs += timed_out_jobs
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
     failed_jobs = failed_jobs or cancelled_jobs
+    if has_own_job and not failed_jobs:
+        has_passed_job = any(job.conclusion == "success" for job in jobs)
+        return replace(run, failed=False, name=None) if has_passed_job else None
     failed_steps = {
         ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps
     }

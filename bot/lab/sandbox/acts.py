@@ -101,6 +101,8 @@ class EndWorkflow:
     number: int | None = None
     dynamic: bool = False
     summary: str | None = None
+    job: str | None = None
+    """The name of its job, if that is not the name of the workflow."""
 
 
 @dataclass(frozen=True, slots=True)

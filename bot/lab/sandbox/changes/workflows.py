@@ -42,7 +42,7 @@ def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts
         status = CommitStatus(0, repo.id, sha, act.name, act.state, act.summary, None, by.user, now)
         return checks.add_status(store, status)
     if isinstance(act, acts.EndWorkflow):
-        job = CheckRun(0, repo.id, sha, ACTIONS, act.name, now)
+        job = CheckRun(0, repo.id, sha, ACTIONS, act.job or act.name, now)
         return _end_workflow(store, by, job, pull, act)
     if act.conclusion not in CONCLUSIONS:
         raise invalid("CheckRun", "conclusion")
@@ -54,7 +54,8 @@ def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts
 
 def rerun(store: Store, by: By, run: WorkflowRun, now: Instant) -> Change:
     """Begin another attempt of the run. Its job waits until an ``EndWorkflow`` ends it."""
-    made = checks.create(store, by, CheckRun(0, run.repo, run.head_sha, ACTIONS, run.name, now))
+    job_name = store.checks[run.jobs[-1]].name
+    made = checks.create(store, by, CheckRun(0, run.repo, run.head_sha, ACTIONS, job_name, now))
     run = replace(run, jobs=(*run.jobs, made.effect.id))
     store = replace(made.store, workflows=made.store.workflows.set(run.id, run))
     effect = replace(made.effect, kind="workflow-rerun", id=run.id)
@@ -71,11 +72,11 @@ def _end_workflow(
     now = job.started_at
     output = Output(annotations=job_output.write_annotations(act))
     job = replace(job, status="completed", conclusion=conclusion, completed_at=now, output=output)
-    run = _find_waiting_run(store, job)
+    run = _find_waiting_run(store, act.name, job)
     if run is None:
         made = checks.create(store, by, job)
         event = "dynamic" if act.dynamic else "push" if pull is None else "pull_request"
-        store, run = _add_run(made.store, by, made.store.checks[made.effect.id], event)
+        store, run = _add_run(made.store, by, act.name, made.store.checks[made.effect.id], event)
     else:
         made = checks.update(store, by, replace(job, id=run.jobs[-1]))
         store = made.store
@@ -89,20 +90,22 @@ def _end_workflow(
     return Change(store, replace(effect, check=made.effect.check), (*made.happened, *happenings))
 
 
-def _find_waiting_run(store: Store, job: CheckRun) -> WorkflowRun | None:
+def _find_waiting_run(store: Store, name: str, job: CheckRun) -> WorkflowRun | None:
     for run in store.waiting_runs():
-        if (run.repo, run.head_sha, run.name) == (job.repo, job.head_sha, job.name):
+        if (run.repo, run.head_sha, run.name) == (job.repo, job.head_sha, name):
             return run
     return None
 
 
-def _add_run(store: Store, by: By, job: CheckRun, event: str) -> tuple[Store, WorkflowRun]:
+def _add_run(
+    store: Store, by: By, name: str, job: CheckRun, event: str
+) -> tuple[Store, WorkflowRun]:
     store, run_id = store.fresh()
-    earlier = sum((run.repo, run.name) == (job.repo, job.name) for run in store.workflows.values())
+    earlier = sum((run.repo, run.name) == (job.repo, name) for run in store.workflows.values())
     run = WorkflowRun(
         id=run_id,
         repo=job.repo,
-        name=job.name,
+        name=name,
         head_sha=job.head_sha,
         event=event,
         by=by.user,

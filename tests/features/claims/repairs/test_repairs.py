@@ -65,6 +65,13 @@ def test_failing_checks_of_ecos_itself_start_no_repair(shift: RepairHarness) -> 
     assert not shift.repairs()
 
 
+def test_failing_job_of_ecos_in_a_workflow_of_another_name_starts_no_repair(
+    shift: RepairHarness,
+) -> None:
+    shift.do(acts.EndWorkflow("anna", WAZAA, "gate", "failure", NUMBER, job="ecos / dependencies"))
+    assert not shift.repairs()
+
+
 def test_done_on_a_ci_repair_without_a_push_says_that_a_person_is_needed(
     shift: RepairHarness,
 ) -> None:
