@@ -227,7 +227,10 @@ def build_performance_report(
     state = samples.state
     samples_by_item = defaultdict[IssueId, list[Sample]](list)
     for item, item_samples in samples.samples_by_item.items():
-        samples_by_item[state.moved.get(item, item)] += item_samples
+        samples_by_item[state.moved.get(item, item)] += [
+            (samples.get_newest_name(worker), measurement, value)
+            for worker, measurement, value in item_samples
+        ]
     teams = {
         plan: [
             sample for item in list_work_of_plan(plan, state) for sample in samples_by_item[item]

@@ -21,6 +21,7 @@ from bot.features.performance.progress import (
 from bot.features.performance.slots import SlotTracker
 from bot.features.runs.facts import AttemptBegun
 from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
 from bot.record.action import Reply
 from bot.record.draft import DraftAuthorKind
@@ -32,7 +33,7 @@ from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.fold.evolve import is_decision_current
 from bot.state.model import State
-from bot.vocabulary import DraftId, Instant, IssueId
+from bot.vocabulary import DraftId, Instant, IssueId, UserId
 from bot.work.changes import find_items_touched_by_log_entry
 from bot.work.endings import is_dropped
 
@@ -67,6 +68,8 @@ class SampleCollector:
         self._drafts: dict[DraftId, tuple[IssueId, str]] = {}
         self._drafts_with_crew_run: set[DraftId] = set()
         self._update_drafts: set[DraftId] = set()
+        self._user_by_worker: dict[str, UserId] = {}
+        self._newest_worker_name: dict[UserId, str] = {}
         for committed in entries:
             self._read_entry(committed)
         for item, status in self._status_tracker.status.items():
@@ -77,6 +80,21 @@ class SampleCollector:
     @property
     def state(self) -> State:
         return self._status_tracker.state
+
+    def get_newest_name(self, worker: str) -> str:
+        """Return the name under which the worker's account last wrote, since accounts can be renamed."""
+        user = self._user_by_worker.get(worker)
+        return worker if user is None else self._newest_worker_name[user]
+
+    def _record_sender_name(self, inbound: Inbound) -> None:
+        if not isinstance(inbound, CommentWritten | ItemWritten):
+            return
+        if inbound.source.delivery == REREAD_DELIVERY:
+            return  # A stored text that is read again has its writer's name of that time.
+        sender = inbound.source.sender
+        worker = f"@{sender.login}"
+        self._user_by_worker[worker] = sender.id
+        self._newest_worker_name[sender.id] = worker
 
     def _add_sample(self, item: IssueId, worker: str, measurement: str, value: int = 1) -> None:
         if self._now >= self.since:
@@ -92,6 +110,7 @@ class SampleCollector:
         match payload:
             case Received(inbound):
                 self._inbounds[entry.key] = inbound
+                self._record_sender_name(inbound)
                 if isinstance(inbound, ClaimRefused):
                     self._record_refused_claim(inbound.item, str(inbound.by))
             case Decided(cause) if cause in state.waiting and is_decision_current(state, payload):

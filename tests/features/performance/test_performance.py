@@ -212,3 +212,16 @@ def test_ready_issues_of_the_report_match_the_ranking_after_each_log_entry(seed:
         work = build_work_for_readers(state, None)
         ready = {each.item for each in group_by_status(find_open_items(work), work).ready}
         assert {item for item in status if status[item].ready} == ready
+
+
+def test_renamed_account_has_one_row_under_its_newest_name() -> None:
+    harness = AgentHarness()
+    first = harness.open("tom", "WAZAA", "Work")
+    second = harness.open("tom", "WAZAA", "More work")
+    harness.says("tom", first, "/ecos claim")
+    harness.act(acts.RenameAccount("tom", "tom", "thomas"))
+    harness.says("thomas", second, "/ecos claim")
+
+    workers = build_report(harness).workers
+
+    assert {name: values["claims"] for name, values in workers.items()} == {"@thomas": 2}
