@@ -220,3 +220,16 @@ def test_unresolved_blocker_hint_mentions_that_repository_may_be_private():
         in harness.list_reply_texts(STORE)[-1]
     )
     assert "remove" not in harness.list_reply_texts(STORE)[-1]
+
+
+def test_terminal_says_that_a_private_blocker_is_hidden_on_github_and_not_on_the_terminal():
+    harness = PlanHarness("- [ ] #32")
+    harness.rewrite("anna", "WAZAA#32", "Blocked by gerivdb/Vault#7")
+    harness.settle()
+    terminal = Audience(harness.state, harness.history.get_text, "")
+
+    status = render_reply((StatusShown(harness.id("WAZAA#32")),), terminal)
+
+    assert "depends on Vault#7" in status
+    assert "show here" not in status
+    assert "On GitHub, ecos cannot show 1 dependency" in status

@@ -293,6 +293,8 @@ def _render_unresolved_notice(item: IssueId, audience: Audience) -> str:
         if dependency.words and dependency.cause is not UnresolvedCause.LATE
     )
     count = sum(not dependency.inverse for dependency in named)
+    if count and audience.where is None:
+        return TEXTS[audience.language].unfound_on_github(count=count)
     causes = describe_why_reference_is_unresolved(audience.language)
     return TEXTS[audience.language].unfound(count=count, causes=causes) if count else ""
 

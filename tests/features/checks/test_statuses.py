@@ -8,7 +8,7 @@ from bot.github.writes.commit_status import CommitStatus
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Fault, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.model.merging import missing_on
-from bot.vocabulary import Duration, RepoName
+from bot.vocabulary import Duration, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import build_test_policy
 
@@ -128,3 +128,11 @@ def test_configuration_status_links_to_the_line_of_the_first_error() -> None:
 def test_status_description_is_one_truncated_line_without_emoji() -> None:
     status = CommitStatus.build("gate", "two\nlines 🚀 " + "x" * 200, "", fails=False)
     assert status.description == "two lines ? " + "x" * 127 + "…"
+
+
+def test_suggested_repository_is_no_longer_named_once_it_is_private() -> None:
+    harness = build_waiting_pull("gate", "Depends-On: FLUENSE#20")
+    harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
+    _, said, _ = list_written_statuses(harness.catch_up())[-1]
+    assert "FLUENSE#20" in said
+    assert "FLUENCE" not in said
