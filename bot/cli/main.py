@@ -77,6 +77,7 @@ class LazyCommandGroup(click.Group):
             command = catalogue_command(cmd_name)
         if command and entry:
             _attach_examples(command, entry)
+            _keep_first_sentences_whole(command)
         return command
 
     def resolve_command(
@@ -155,6 +156,14 @@ def _attach_examples(command: click.Command, entry: Entry) -> None:
     if isinstance(command, click.Group):
         for name, subcommand in command.commands.items():
             subcommand.epilog = _format_examples(entry.list_example_lines(name))
+
+
+def _keep_first_sentences_whole(command: click.Command) -> None:
+    """Make each first sentence its command's short help, which click wraps in a list instead of cutting it off."""
+    command.short_help = command.get_short_help_str(limit=sys.maxsize)
+    if isinstance(command, click.Group):
+        for subcommand in command.commands.values():
+            _keep_first_sentences_whole(subcommand)
 
 
 def _format_examples(lines: Sequence[str]) -> str:

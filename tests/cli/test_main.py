@@ -46,6 +46,12 @@ def test_help_all_describes_every_command_also_those_of_the_catalogue(ecos: Ecos
     assert max(map(len, lines)) <= terminal.HELP_WIDTH
 
 
+def test_list_of_subcommands_cuts_no_sentence_off(ecos: Ecos) -> None:
+    listed = " ".join(ecos("help", "jobs").out.split())
+
+    assert "or that are dead because they have used up their attempts." in listed
+
+
 def test_help_of_a_subcommand_shows_only_its_own_examples(ecos: Ecos) -> None:
     assert ecos("help", "log", "backup").out.endswith(
         "Example:\n    ecos log backup backup.sqlite\n"
