@@ -7,6 +7,7 @@ from bot.features.awareness.needs import Entry, describe_entry, find_proposals
 from bot.features.awareness.ranking import format_silence_command, render_signal
 from bot.features.awareness.signal import AwarenessSignal
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.drafts.texts import can_be_approved
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
 
@@ -64,5 +65,6 @@ def build_draft_row(name: DraftId, viewer: Viewer) -> PageData:
         "purpose": draft.purpose.value,
         "since": format_iso_time(draft.shown_at),
         "text": strip_markdown(text or ""),
+        "can_approve": can_be_approved(draft.purpose, text or ""),
         "url": f"{item['url']}#issuecomment-{draft.comment}",
     }

@@ -1,4 +1,4 @@
-"""The demo in Chromium. The checks are in showcase.mjs and browser/."""
+"""The demo in Chromium. The checks are in showcase.mjs, path.mjs and browser/."""
 
 import asyncio
 import os
@@ -27,14 +27,21 @@ def browse(script: str, *arguments: str) -> int:
 @pytest.mark.long
 def test_each_demo_url_opens_at_its_intended_content_in_chromium(chromium: str) -> None:
     with run_demo() as shown:
-        assert browse("showcase.mjs", chromium, *shown.addresses) == 0
+        assert browse("showcase.mjs", chromium, *shown.addresses[1:]) == 0
+
+
+@pytest.mark.long
+def test_plan_of_the_demo_is_approved_reviewed_and_merged_by_clicks(chromium: str) -> None:
+    with run_demo() as shown:
+        shown.wait()
+        assert browse("path.mjs", chromium, shown.addresses[0]) == 0
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("steps", DEMO_SCRIPTS)
 def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: str) -> None:
     with run_demo() as shown:
-        plan, *_, dashboard = shown.addresses
+        _, plan, *_, dashboard = shown.addresses
         shown.wait()
         issue = str(
             shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None)

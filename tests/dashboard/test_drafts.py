@@ -111,6 +111,18 @@ def test_split_draft_without_checkboxes_offers_reject_but_not_approve() -> None:
     )
 
 
+def test_home_page_offers_to_approve_a_split_only_while_it_has_checkboxes() -> None:
+    site = build_site_with_split()
+    assert ">Read and approve<" in Visitor(site, "anna").html("/")
+
+    proposal = site.proposal()
+    site.edit("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
+    site.settle()
+
+    home = Visitor(site, "anna").html("/")
+    assert (">Read and approve<" in home, ">Read<" in home) == (False, True)
+
+
 class PolledSite(PollingHarness, Site):
     """ecos polls with anna's token, and has proposed a split."""
 

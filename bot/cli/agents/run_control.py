@@ -15,6 +15,7 @@ from bot.cli.agents.run_check import check_command
 from bot.cli.agents.run_tests import tests_command
 from bot.cli.client import remote
 from bot.cli.client.loopback import send_operator_request
+from bot.cli.client.running_demo import DEMO_RUNNER_FOLDER, is_demo
 from bot.cli.operations import build_operation_arguments, show_and_get_exit_code
 from bot.cli.output.formatting import (
     format_count,
@@ -65,9 +66,12 @@ def locate_runner_folder(environment: Mapping[str, str], chosen_path: Path | Non
     """Return the runner's folder for clones, workspaces and logs: ``chosen_path``, or one in the user's state folder.
 
     Each GitHub server has its own default folder, since the ids of repositories repeat across servers.
+    The runner of a demo has its folder in that of the demo.
     """
     if chosen_path is not None:
         return Folder(chosen_path.absolute())
+    if is_demo(environment):
+        return Folder(Path(environment["ECOS_DATA_DIR"], DEMO_RUNNER_FOLDER))
     api = read_variables_with_defaults(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
     host_suffix = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
     try:

@@ -50,6 +50,8 @@ COMMANDS_PREFERRING_SCAN = frozenset(
 """The commands that use a scan in place of the demo if the scan is newer, since its user has just been told
 to run them.
 """
+DEMO_RUNNER_FOLDER = "runner"
+"""The folder of a demo's runner, within the demo's data folder."""
 _LOCAL_DATA_FOLDER = Path(DEFAULT_DATA_DIR)
 _SERVER_FILE_NAMES = [
     locate(_LOCAL_DATA_FOLDER).name

@@ -48,7 +48,7 @@ from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.runs import night, together
-from bot.lab.runs.lab import MACHINE, Lab, run_lab
+from bot.lab.runs.lab import Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
@@ -216,16 +216,16 @@ async def _serve_showcase(options: DemoOptions) -> int:
     stop = create_stop_event()
     story = read_story(options.story)
     with _open_demo_folder(options.keep) as folder:
-        variant = Variant(dashboard=True, crews=options.crews)
+        variant = Variant(dashboard=True, crews=options.crews, git=showcase.has_git())
         async with demo_run(story, folder, options.port, variant) as demo:
 
             async def load_and_serve() -> None:
                 with _announce_demo(options, folder, demo) as mark_ready:
                     _print_to_stderr(f"{showcase.invitation(demo)}\nLoading…")
-                    await showcase.load(demo, story.acts)
+                    guided_plan = await showcase.load(demo, story.acts)
                     mark_ready()
                     _print_to_stderr("Ready. Ctrl-C ends it.")
-                    await demo.bot.broken()
+                    await (guided_plan.serve() if guided_plan else demo.bot.broken())
 
             await _run_until_stopped(stop, load_and_serve())
     return 0
@@ -299,7 +299,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
                     page = page_of(demo.world.store, lab.issue(PLAN), demo.box.url)
                     _print_to_stderr(f"Look at  {page}")
                 _print_to_stderr(dashboard_line(demo.run.dashboard, demo.world.store))
-                logs_command = f"run logs {shell_quote('shop/db#2')} --folder {shell_quote(str(lab.folder / MACHINE))}"
+                logs_command = f"run logs {shell_quote('shop/db#2')}"
                 _print_to_stderr(
                     f"Try      {format_command_line('run status')}\n         {format_command_line(logs_command)}"
                 )

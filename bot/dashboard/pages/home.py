@@ -32,11 +32,13 @@ from bot.features.awareness.needs import (
 from bot.features.awareness.ranking import list_need_signals, list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.merges import find_merge_request, list_pulls_awaiting_merge
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
 from bot.state.model import State
 from bot.state.repo_settings import list_masters_in_order
@@ -223,13 +225,20 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
 def _list_plans_to_review(
     plans: Iterable[PlanPresenter], entries: Sequence[Entry]
 ) -> list[PageData]:
-    """List the plans with pull requests whose review is among the needs."""
-    waiting = {entry.item for entry in entries if entry.rule is Wait.REVIEW}
-    counts = {plan: len(waiting & find_open_pulls(plan)) for plan in plans if waiting}
+    """List the plans with pull requests whose review is among the needs.
+
+    The key ``is_being_merged`` says that a request to merge waits for each of those pull requests.
+    """
+    waiting = {entry.item for entry in entries if entry.item and entry.rule is Wait.REVIEW}
+    pulls_by_plan = {plan: waiting & find_open_pulls(plan) for plan in plans if waiting}
     return [
-        {"item": plan.viewer.describe_item(plan.master), "pull_requests": count}
-        for plan, count in counts.items()
-        if count
+        {
+            "item": plan.viewer.describe_item(plan.master),
+            "pull_requests": len(pulls),
+            "is_being_merged": pulls.issubset(list_pulls_awaiting_merge(plan.audience.state)),
+        }
+        for plan, pulls in pulls_by_plan.items()
+        if pulls
     ]
 
 
@@ -293,6 +302,21 @@ def _build_review_row(step: MergeStep, viewer: Viewer) -> PageData:
         "unread": step.unread,
         "failing": bool(list_failed_head_runs(pull, state)),
         "approved": bool(get_repair_state(pull, state).approvers),
+        "merge": _describe_merge_request(pull, viewer),
+    }
+
+
+def _describe_merge_request(pull: IssueId, viewer: Viewer) -> PageData | None:
+    """Describe what has become of the request to merge ``pull``, or return None if there is no request."""
+    state = viewer.audience.state
+    found = find_merge_request(pull, state)
+    if found is None:
+        return None
+    request, pinned = found
+    return {
+        "by": request.by.login,
+        "stage": pinned.stage.value,
+        "words": str(describe_stage(pinned.stage, state.policy.language)),
     }
 
 

@@ -18,7 +18,7 @@ from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
@@ -65,6 +65,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
         "buttons": buttons | {"run": buttons["run"] or is_withdrawn},
         "base_fails": runs_alone and is_base_failing(item.repo, parts.state),
         "requested": is_requested and not is_withdrawn,
+        "has_profiles": may_triage and bool(PROFILE_ACCOUNTS.of(parts.state)),
         "may_stop": is_requested and may_triage,
         "question": await describe_open_question(viewer, item),
         "pull_request": _describe_pull(viewer, item, may_triage=may_triage),

@@ -40,6 +40,7 @@ from bot.lab.demo.polling import INTERVAL, PACE, PollAs, Polled
 from bot.lab.demo.rest import Bots, asleep, at_rest, missed
 from bot.lab.demo.sabotage import Sabotage
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
+from bot.lab.runs.git_server import GitServer, serve_git
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits
@@ -80,6 +81,7 @@ class DemoRun:
     clock: Clock
     chaos: Chaos | None = None
     polled: Polled | None = None
+    git: GitServer | None = None
     names: Names = field(default_factory=dict)
     _clients: dict[BotAddress, HttpxRpcClient] = field(default_factory=dict)
 
@@ -188,7 +190,7 @@ class Variant:
     """``sabotage``, ``chaos`` and ``poll`` work with one replica only.
 
     ``timeouts`` and ``allowance`` replace the demo's own for the bot, and the sandbox's rate limits. ``crews``: the
-    user's own model.
+    user's own model. ``git``: the repositories are real ones, which needs git.
     """
 
     sabotage: Sabotage | None = None
@@ -200,6 +202,7 @@ class Variant:
     timeouts: app.ReplicaTimeouts | None = None
     allowance: Limits | None = None
     crews: CrewSettings | None = None
+    git: bool = False
 
 
 @asynccontextmanager
@@ -223,6 +226,7 @@ async def demo_run(
             stack, partial(shell.running, world, None, journal_of(folder), clock), port
         )
         box.silence = SILENCE_S
+        git = serve_git(box, folder / "github") if variant.git else None
         settings = Settings(
             app_id=APP_ID,
             private_key=key,
@@ -255,7 +259,7 @@ async def demo_run(
         stack.push_async_callback(bot.end)
         await bot.begin()
         box.kill = bot.kill
-        stage = DemoRun(world, box, bot, clock, chaos, polled)
+        stage = DemoRun(world, box, bot, clock, chaos, polled, git)
         stack.push_async_callback(stage.close_clients)
         yield stage
 

@@ -3,17 +3,27 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.errors import Misconfigured
 from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import page_of
 from bot.lab.demo.run import DemoRun
+from bot.lab.runs.guided_plan import VISITOR, GuidedPlan
+from bot.lab.runs.lab import build_lab
+from bot.lab.runs.repositories import OLDEST_GIT
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.record.comment import build_comment_anchor
+from bot.runner.git.program import check_git_version
 from bot.system.terminal import format_program_invocation
 
+START = Stop(
+    "start",
+    "A plan that waits for your approval",
+    f"Sign in as {VISITOR}, approve it, answer an agent's question, review the plan, and merge it.",
+)
 PLAN = Stop(
     "plan",
     "The roll-up of the master issue WAZAA#29",
@@ -35,26 +45,47 @@ DASHBOARD = Stop(
     "Forecasts for five plans, and agents at work. Sign in as gerivdb for more.",
 )
 COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
+NO_GIT = (
+    "No agents work in this demo, because that needs git {}.{} or newer on the PATH.\n"
+    "Install git and start the demo again, to take a plan from its approval to its merge.\n\n"
+    "GitHub is simulated."
+).format(*OLDEST_GIT)
 
 
 def invitation(stage: DemoRun) -> str:
+    """Return the text that says where to click. Without git, it leaves out the plan for the visitor."""
     url, ecos = f"{stage.box.url}/try", format_program_invocation()
+    path = (
+        f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
+        "2. Watch the agents on the page Home or Runs, and answer the question about the budget.\n"
+        '3. When the plan has three pull requests, press "Review the plan", read the changes, and merge them.\n\n'
+        "GitHub is simulated, the agents are scripts, and the git repositories are real."
+    )
     return (
-        f"Look at  {url}/{PLAN.name}\n"
-        f"         {PLAN.title}, on a simulated GitHub.\n"
-        "         Its issues are invented, and its date is 6 November 2025.\n\n"
-        "Three things to try:\n"
-        f"  1. {GATE.title}: {url}/{GATE.name}\n     {GATE.hint}\n"
-        f"  2. {DRAFT.title}: {url}/{DRAFT.name}\n     {DRAFT.hint}\n"
-        f"  3. {DASHBOARD.title}: {stage.run.dashboard}\n     {DASHBOARD.hint}\n\n"
-        f"In another terminal:\n  {'; '.join(f'{ecos} {one}' for one in COMMANDS)}\n"
+        f"{path if stage.git else NO_GIT}\n"
+        "The issues are invented, and the date is 6 November 2025.\n\n"
+        "More to try:\n"
+        + "".join(
+            f"  {stop.title}: {url}/{stop.name}\n    {stop.hint}\n" for stop in (PLAN, GATE, DRAFT)
+        )
+        + f"  {DASHBOARD.title}: {stage.run.dashboard}\n    {DASHBOARD.hint}\n\n"
+        f"In another terminal:\n  {'; '.join(f'{ecos} {command}' for command in COMMANDS)}\n"
     )
 
 
-async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> None:
-    """Let ecos import the repositories, and play the acts.
+def has_git() -> bool:
+    """Tell whether a git is installed that is new enough to serve the demo's repositories."""
+    try:
+        check_git_version(OLDEST_GIT)
+    except Misconfigured:
+        return False
+    return True
 
-    The last one asks for the draft. Its crew takes seconds to start, so the other pages open before.
+
+async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> GuidedPlan | None:
+    """Let ecos import the repositories, play the acts, and return the plan for the visitor, which needs git.
+
+    The last act asks for a draft. Drafts can take seconds, so the other pages open before.
     """
     world, cast = stage.world, Cast(stage)
     world.tour = Tour(loading=True)
@@ -62,16 +93,25 @@ async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> None:
     for act in acts[:-1]:
         await cast.perform(act)
         await stage.rest()
+    guided = GuidedPlan(build_lab(stage, VISITOR)) if stage.git else None
+    if guided:
+        await guided.propose()
     await cast.perform(acts[-1])
     held = page_of(world.store, issue_named(world.store, "gerivdb/KIVA#58"))
     plan = replace(PLAN, address=_comment(world.store, "gerivdb/WAZAA#29"))
     gate = replace(GATE, address=f"{held}#checks")
     dashboard = replace(DASHBOARD, address=stage.run.dashboard)
-    world.tour = Tour((plan, gate, DRAFT, dashboard))
+    start = [START] if guided else []
+    world.tour = Tour((*start, plan, gate, DRAFT, dashboard))
     await stage.rest()
     draft = replace(DRAFT, address=_comment(world.store, "gerivdb/KIVA#48"))
-    world.tour = Tour((plan, gate, draft, dashboard))
+    if guided:
+        proposal = guided.find_proposal()
+        page = f"/drafts/{proposal}" if proposal else "/"
+        start = [replace(START, address=f"{stage.run.dashboard}/sign-in?next={page}")]
+    world.tour = Tour((*start, plan, gate, draft, dashboard))
     stage.clock.run()
+    return guided
 
 
 def _comment(store: Store, name: str) -> str:

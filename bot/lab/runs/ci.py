@@ -25,6 +25,8 @@ class ScriptedCi:
     """The issues whose pull requests get no result for now."""
     results: dict[str, str] = field(default_factory=dict)
     """The last conclusion for each commit."""
+    by: str = USER
+    """The account that starts the workflow."""
 
     def run_jobs(self) -> None:
         """End a run for each commit that has none yet, or whose run was started again."""
@@ -57,5 +59,5 @@ class ScriptedCi:
         name = store.full_name(store.repositories[repo])
         printed = "\n".join(errors) or None
         self.lab.act(
-            acts.EndWorkflow(USER, name, self.workflow, conclusion, number, summary=printed)
+            acts.EndWorkflow(self.by, name, self.workflow, conclusion, number, summary=printed)
         )

@@ -2,10 +2,12 @@
 
 import asyncio
 import gzip
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
+from immutables import Map
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -16,9 +18,10 @@ from bot.lab.sandbox.call import can_see
 from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of
 from bot.lab.sandbox.changes.branches import delete_branch
 from bot.lab.sandbox.changes.code import receive
-from bot.lab.sandbox.model.commits import Draft, ancestry, commit
+from bot.lab.sandbox.model.commits import Draft, ancestry, commit, tip
 from bot.lab.sandbox.model.records import Commit, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shell import Sandbox
@@ -117,15 +120,39 @@ class GitServer:
 
 
 def serve_git(box: Sandbox, folder: Path) -> GitServer:
-    """Give each repository of a sandbox that has no commits yet a real one, with a README. Raises Misconfigured."""
+    """Give each repository of a newly seeded sandbox a real one, with a README. Raises Misconfigured.
+
+    Call it before anybody has read the sandbox, since the commits of its pull requests get other ids.
+    """
     check_git_version(OLDEST_GIT)
     server = GitServer(box, Repositories(folder))
-    store = replace(box.world.store, git=server.git)
+    seeded = box.world.store
+    store = replace(seeded, git=server.git, commits=Map())
+    real_ids: dict[str, str] = {}
     for repo in store.repositories.values():
         server.git.create(repo.id, repo.default_branch)
         files = {"README.md": f"# {repo.name}\n".encode()}
         first = Draft(repo.id, None, repo.default_branch, "", files, "Begin")
         store, made = commit(store, Stamp(repo.owner, repo.created_at), first)
         store = replace(store, tips=store.tips.set(Ref(repo.id, repo.default_branch), made.sha))
-    box.world.store, box.git = store, server.respond
+        real_ids[tip(seeded, repo.id)] = made.sha
+    for old in sorted(seeded.commits.values(), key=lambda old: len(ancestry(seeded, old.sha))):
+        parent = real_ids[old.parent or ""]
+        draft = Draft(old.repo, parent, old.branch, "", {}, old.message, old.pull)
+        store, made = commit(store, old.author, draft)
+        real_ids[old.sha] = made.sha
+    box.world.store, box.git = _replace_commit_ids(store, real_ids), server.respond
     return server
+
+
+def _replace_commit_ids(store: Store, real_ids: Mapping[str, str]) -> Store:
+    """Let the branches and pull requests of ``store`` name the commits that git has made."""
+    tips = {ref: real_ids.get(sha, sha) for ref, sha in store.tips.items()}
+    store = replace(store, tips=Map(tips))
+    for pull in store.issues.values():
+        if (branch := pull.branch) is not None:
+            merged = branch.merged and real_ids[branch.merged]
+            head, base = real_ids[branch.head], real_ids[branch.base]
+            branch = replace(branch, head=head, base=base, merged=merged)
+            store = store.with_issue(replace(pull, branch=branch))
+    return store

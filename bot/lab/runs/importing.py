@@ -2,7 +2,7 @@
 
 import subprocess
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -34,7 +34,9 @@ def write_code(lab: Lab, issue: str) -> dict[str, str]:
     return {f"{module}.py": "\n".join(lines) + "\n", f"test_{module}.py": test}
 
 
-def run_tests(lab: Lab, repo: RepoId, commits: Mapping[RepoId, str]) -> list[str]:
+def run_tests(
+    lab: Lab, repo: RepoId, commits: Mapping[RepoId, str], command: Sequence[str] = TEST_COMMAND
+) -> list[str]:
     """Check out ``commits`` side by side, and run the tests of ``repo``. Return the error, if there is one."""
     repositories = lab.stage.world.store.repositories
     with TemporaryDirectory(dir=lab.folder) as folder:
@@ -45,7 +47,7 @@ def run_tests(lab: Lab, repo: RepoId, commits: Mapping[RepoId, str]) -> list[str
                 file.write_bytes(content)
         checkout = Path(folder, repositories[repo].name)
         ended = subprocess.run(  # noqa: S603
-            TEST_COMMAND,
+            command,
             cwd=checkout,
             capture_output=True,
             encoding="utf-8",

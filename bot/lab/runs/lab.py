@@ -29,7 +29,7 @@ from bot.lab.audit.teamwork import issue_named, ref_named
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.run import DemoRun, Variant, demo_run
 from bot.lab.demo.timeouts import TIMEOUTS
-from bot.lab.runs.git_server import GitServer, serve_git
+from bot.lab.runs.git_server import GitServer
 from bot.lab.runs.person import Person, closed_by
 from bot.lab.runs.repositories import OLDEST_GIT, plain_environment
 from bot.lab.runs.scripts import Scripts
@@ -53,6 +53,8 @@ GLANCE_S = 0.02
 STILL_S = 120.0
 """Seconds without a change on GitHub or an event of a runner, after which a wait fails."""
 GRACE_S = 30.0
+_ECOS = (sys.executable, "-P", "-m", "bot")
+"""With ``-P``, a folder ``bot`` in the user's current folder is not taken for ecos."""
 _OFTEN, _RARELY = Duration(1_000), Duration(3_000)
 _POLLING = replace(PACE, active=_OFTEN, quiet=_OFTEN, active_others=_RARELY, quiet_others=_RARELY)
 
@@ -189,7 +191,7 @@ class Lab:
         profiles = self.folder / f"profiles-{self._runners}.yml"
         profiles.write_text(json.dumps(self.profiles, ensure_ascii=False), "utf-8")
         errors = self.folder / f"runner-{self._runners}.log"
-        command = [sys.executable, "-m", "bot", "run", *arguments, "--json", "--agent", agent]
+        command = [*_ECOS, "run", *arguments, "--json", "--agent", agent]
         command += ["--profiles", str(profiles), "--folder", str(self.folder / machine)]
         with errors.open("wb") as file:
             process = ChildProcess(
@@ -206,7 +208,7 @@ class Lab:
     @asynccontextmanager
     async def command(self, *arguments: str) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:
         """Run a command of ecos until the block ends. The task returns its exit code and its output."""
-        command = (sys.executable, "-m", "bot", *arguments)
+        command = (*_ECOS, *arguments)
         process = await asyncio.create_subprocess_exec(
             *command, env=self.environment(), stdin=DEVNULL, stdout=PIPE, stderr=STDOUT
         )
@@ -247,6 +249,18 @@ class Lab:
             await asyncio.sleep(glance)
 
 
+def build_lab(stage: DemoRun, user: str) -> Lab:
+    """Add the scripted agent and person to a demo run that serves git. Runners get the token of ``user``."""
+    assert stage.git is not None
+    store = stage.world.store
+    tokens = store.user_tokens.set(TOKEN, store.logins[user])
+    stage.world.store = replace(store, user_tokens=tokens)
+    folder = stage.bot.settings.data_dir.absolute()
+    scripts = Scripts(folder / "scripts")
+    person = Person(stage.box, REVIEWER)
+    return Lab(folder, stage, stage.git, person, scripts, {PROFILE: scripts.profile()})
+
+
 @asynccontextmanager
 async def run_lab(
     folder: Path, story: Story | None = None, variant: Variant = Variant(), port: int = 0
@@ -255,11 +269,10 @@ async def run_lab(
     check_git_version(OLDEST_GIT)
     folder = folder.absolute()  # noqa: ASYNC240
     story = replace(story or shop("api", "web"), starts=wall_clock())
-    variant = replace(variant, timeouts=variant.timeouts or replace(TIMEOUTS, polling=_POLLING))
+    timeouts = variant.timeouts or replace(TIMEOUTS, polling=_POLLING)
+    variant = replace(variant, timeouts=timeouts, git=True)
     async with demo_run(story, folder, port, variant) as stage:
-        git, store = serve_git(stage.box, folder / "github"), stage.world.store
-        tokens = store.user_tokens.set(TOKEN, store.logins[USER])
-        stage.world.store = replace(store, user_tokens=tokens)
+        lab = build_lab(stage, USER)
         await stage.rest()
         for act in story.acts:
             stage.perform(act)
@@ -267,8 +280,6 @@ async def run_lab(
         stage.clock.leap(wall_clock())
         stage.clock.run()
         stage.run.bot.shell.run_due_timers()
-        scripts = Scripts(folder / "scripts")
-        person, profiles = Person(stage.box, REVIEWER), {PROFILE: scripts.profile()}
-        yield Lab(folder, stage, git, person, scripts, profiles)
+        yield lab
         for repo in stage.world.store.repositories:
-            git.write_branches(repo)
+            lab.git.write_branches(repo)

@@ -23,7 +23,8 @@ class RunningDemo:
 
     @property
     def addresses(self) -> list[str]:
-        return re.findall(r"http://\S+", self.printed)
+        """The addresses of the start, the roll-up, the gate, the draft and the dashboard."""
+        return re.findall(r"http://[^\s,]+", self.printed)
 
     def wait(self) -> None:
         assert self.process.stderr is not None

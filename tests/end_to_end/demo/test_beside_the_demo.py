@@ -13,6 +13,7 @@ import pytest
 
 from tests.end_to_end.beside import Beside, wait_for_output
 from tests.end_to_end.beside import beside as beside
+from tests.end_to_end.demo.visitor import open_first_address
 from tests.end_to_end.process import ROOT
 
 PLAN = {
@@ -48,7 +49,7 @@ PLAN = {
     ),
     "ecos wazaa --theory-mode --validate-architecture": (
         r"^warn +gate-without-spare",
-        r"^Passed: 1 warn, 7 ok\.\nChecked: 1 replica, 5 master issues, \d{3} links, 4 agents",
+        r"^Passed: 1 warn, 7 ok\.\nChecked: 1 replica, 6 master issues, \d{3} links, 5 agents",
         r"^tolerance .*Ongaro",
     ),
     "ecos docs --link-theory --issue WAZAA#29 --auto-update": (
@@ -98,6 +99,20 @@ def test_ten_commands_from_the_project_plan_work_against_the_running_demo(
         assert group.wait() == 0, output.read_text()
     assert not Path(require_match(r"ECOS_DATA_DIR=(\S+)", said)).exists()
     assert not [*beside.folder.iterdir()]
+
+
+def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
+    printed = (beside.folder.parent / "demo.txt").read_text()
+    with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
+        visitor = open_first_address(client, printed)
+        proposal = visitor.page.text
+        visitor.follow("Runs")
+
+    assert proposal.count('class="card proposed"') == 3
+    assert 'value="yes" selected>Together' in proposal
+    assert ">Approve</button>" in proposal
+    assert "<b>scripted</b>" in visitor.page.text
+    assert "ecos run" not in visitor.page.text
 
 
 def list_documented_commands(*pages: str) -> list[str]:

@@ -15,10 +15,10 @@ from tests.end_to_end.demo.showcase_harness import run_demo
 @pytest.mark.long
 def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard() -> None:
     with run_demo() as shown:
-        plan, gate, draft, dashboard = shown.addresses
+        start, plan, gate, draft, dashboard = shown.addresses
         shown.wait()
 
-        assert shown.printed.startswith(f"Look at  {plan}\n")
+        assert shown.printed.startswith(f"1. Open {start}, ")
         assert "ecos status 'WAZAA#29'" in shown.printed
         page, roll_up = shown.opened(plan)
         assert page.endswith("/gerivdb/WAZAA/issues/29")

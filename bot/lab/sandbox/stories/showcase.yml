@@ -1269,6 +1269,7 @@ policy:
     - gerivdb/Extension#1
   checks: {default: advise, gerivdb/KIVA: gate}
   propose_updates: false
+  merge: true
   agents:
     wazaa:
       repositories: [gerivdb/WAZAA, gerivdb/Sessions, gerivdb/Crews, gerivdb/Memory, gerivdb/Docs]
@@ -1324,6 +1325,7 @@ acts:
     open-pull: KIVA
     number: 58
     head: compress-results
+    files: {results.py: "COMPRESS_ABOVE_BYTES = 4096\n"}
     title: Compress task results before sending them
     body: |
       Results above 4 kB now go out as gzip frames, so heartbeats no longer wait behind a large diff.

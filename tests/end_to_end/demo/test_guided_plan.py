@@ -1,0 +1,94 @@
+"""The plan on which ``ecos demo`` opens, taken from its approval to its merge by links and forms alone."""
+
+import re
+import shlex
+import signal
+import subprocess
+from pathlib import Path
+
+import httpx
+import pytest
+
+from bot.lab.runs.guided_plan import QUESTION, TITLE
+from tests.end_to_end.beside import Beside, wait_for_output
+from tests.end_to_end.demo.visitor import open_first_address
+from tests.end_to_end.process import ROOT, get_fork_client_command, get_inherited_environment
+
+
+@pytest.fixture
+def client():
+    with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
+        yield client
+
+
+@pytest.fixture
+def terminal(tmp_path):
+    """A terminal with a home of its own, in a folder that has a package named like that of ecos."""
+    for folder in ("home", "tmp", "here/bot"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "here/bot/__init__.py").write_text("raise SystemExit('not ecos')")
+    own = {
+        "HOME": str(tmp_path / "home"),
+        "TMPDIR": str(tmp_path / "tmp"),
+        "XDG_STATE_HOME": str(tmp_path / "state"),
+        "PYTHONPATH": str(ROOT),
+    }
+    return Beside(tmp_path / "here", get_inherited_environment() | own)
+
+
+def list_processes_naming(folder: Path) -> list[str]:
+    listed = subprocess.check_output(["ps", "-A", "-ww", "-o", "args="], text=True)
+    return [line for line in listed.splitlines() if str(folder) in line]
+
+
+@pytest.mark.long
+def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal, tmp_path):
+    ecos = shlex.join(get_fork_client_command())
+    output = tmp_path / "demo.txt"
+    with terminal.run_in_background(f"{ecos} demo --port 0", output) as demo:
+        visitor = open_first_address(client, wait_for_output("Ready.", output, demo))
+        visitor.press("Approve")
+
+        visitor.wait_for(re.escape(QUESTION))
+        visitor.press("Answer", after=QUESTION, text="No.")
+        visitor.wait_for(rf"(?s){TITLE}(?:(?!</li>).)*3 pull requests")
+        visitor.follow("Review the plan")
+        visitor.wait_for("All open work has a pull request")
+        assert "choose_status" in visitor.page.text
+
+        visitor.follow("Merge")
+        visitor.press("Merge")
+        visitor.wait_for("Everything here is merged already")
+        visitor.follow("Runs")
+        visitor.wait_for(r"(?s)(is-done.*){3}")
+        item = re.findall(r"/runs/gerivdb/Docs/(\d+)", visitor.page.text)[0]
+        assert "Writing budget.md" in terminal.run(f"{ecos} run logs 'Docs#{item}'").stdout
+
+        assert visitor.page.text.count('href="' + visitor.page.url.path + "/") == 3
+
+        visitor.page = client.get(visitor.page.url.join("issues/gerivdb/Site/4"))
+        visitor.press("Run")
+        visitor.follow("Runs")
+        visitor.wait_for("pull request #5")
+
+        assert list_processes_naming(tmp_path / "tmp")
+        demo.send_signal(signal.SIGINT)
+        assert demo.wait() == 0
+
+    assert output.read_text().endswith("Ready. Ctrl-C ends it.\n")
+    assert list_processes_naming(tmp_path / "tmp") == []
+    assert [*(tmp_path / "home").iterdir(), *(tmp_path / "tmp").iterdir()] == []
+
+
+@pytest.mark.long
+def test_demo_without_git_says_so_and_shows_the_rest(client, terminal, tmp_path):
+    ecos = shlex.join(get_fork_client_command())
+    output = tmp_path / "demo.txt"
+    line = f"/usr/bin/env PATH={tmp_path} {ecos} demo --port 0"
+    with terminal.run_in_background(line, output) as demo:
+        printed = wait_for_output("Ready.", output, demo)
+        roll_up, *_, dashboard = re.findall(r"http://\S+", printed)
+
+        assert printed.startswith("No agents work in this demo, because that needs git 2.38")
+        assert "19 of 29 done" in client.get(roll_up).text
+        assert TITLE not in client.get(dashboard).text
