@@ -81,14 +81,13 @@ try {
   await press("link", "Merge");
   await look("merge");
   await press("button", "Merge");
-  const merge = page.url();
   await look("merging");
   await press("link", "Home");
   await look("merge-waits");
-  await page.goto(merge);
+  await page.goBack();
   await reloadUntil("Everything here is merged already");
   await look("merged");
-  await page.goto(merge.replace("/merge/", "/masters/").split("?")[0]);
+  await press("link", "Show the plan");
   await page.getByText("3 of 3").first().waitFor();
   await look("done", "4. ecos merges it in order");
   if (PICTURES) await drawPath();

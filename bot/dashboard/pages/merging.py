@@ -60,6 +60,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
     ]
     return {
         "item": viewer.describe_item(item),
+        "is_plan": item in audience.work.masters,
         "pulls": [asdict(row) for row in described.pulls],
         "unreviewed": [asdict(row) for row in unreviewed],
         "left_out": [asdict(row) for row in described.left_out],

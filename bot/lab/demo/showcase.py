@@ -57,8 +57,8 @@ def invitation(stage: DemoRun) -> str:
     url, ecos = f"{stage.box.url}/try", format_program_invocation()
     path = (
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
-        "2. Watch the agents on the page Home or Runs, and answer the question about the budget.\n"
-        '3. When the plan has three pull requests, press "Review the plan", read the changes, and merge them.\n\n'
+        "2. Press Runs to watch the agents, and answer the question that one of them asks.\n"
+        '3. When all three issues are in review, press Home, then "Review the plan", and then Merge.\n\n'
         "GitHub is simulated, the agents are scripts, and the git repositories are real."
     )
     return (

@@ -7,7 +7,7 @@ from bot.dashboard.pages import merging
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.merging.desk import MERGE_ENABLED_POLICY, SECOND, MergeHarness
+from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness
 from tests.features.merging.pages_harness import locate
 
 
@@ -47,3 +47,25 @@ def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeyp
     assert "can act as you" in visit("anna").html(page)
     assert visit("anna").post(page, do="turn-on").status_code == 303
     assert file.read_text() == "owners: [gerivdb]\nmerge: true\n"
+
+
+def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
+    desk = MergeHarness()
+    desk.do(acts.Comment, desk.plan, "/ecos track")
+    desk.start_checks()
+    desk.settle()
+    anna = Visitor(desk, "anna")
+    assert "merge requested" not in anna.html("/")
+
+    desk.merge()
+    home = anna.html("/")
+    assert home.count("merge requested") == 4  # the plan and its three pull requests
+    assert f'href="{locate("merge", desk)}">Show the progress' in home
+    for link in re.findall('href="(/merge/.*?)"', home):
+        assert "waits for its checks" in anna.html(link)
+
+    desk.end_status(FIRST, state="failure")
+    desk.settle()
+    rows = {row["item"]["name"]: row["merge"] for row in anna.json("/")["reviews"]["rows"]}
+    assert "not merged" in anna.html("/")
+    assert f"{FIRST} {rows[FIRST]['words'][:15]}" in anna.html("/")
