@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from enum import StrEnum
 from functools import partial
 
-from bot.dashboard.actions import describe_open_question
+from bot.dashboard.actions import describe_open_question, format_item_path
 from bot.dashboard.cache import PageCache
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
@@ -38,7 +38,7 @@ from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.merges import find_merge_request, list_pulls_awaiting_merge
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
 from bot.state.model import State
 from bot.state.repo_settings import list_masters_in_order
@@ -227,7 +227,7 @@ def _list_plans_to_review(
 ) -> list[PageData]:
     """List the plans with pull requests whose review is among the needs.
 
-    The key ``is_being_merged`` says that a request to merge waits for each of those pull requests.
+    The key ``is_being_merged`` says that the plan's request to merge waits for each of those pull requests.
     """
     waiting = {entry.item for entry in entries if entry.item and entry.rule is Wait.REVIEW}
     pulls_by_plan = {plan: waiting & find_open_pulls(plan) for plan in plans if waiting}
@@ -235,11 +235,18 @@ def _list_plans_to_review(
         {
             "item": plan.viewer.describe_item(plan.master),
             "pull_requests": len(pulls),
-            "is_being_merged": pulls.issubset(list_pulls_awaiting_merge(plan.audience.state)),
+            "is_being_merged": pulls <= _find_pulls_being_merged(plan),
         }
         for plan, pulls in pulls_by_plan.items()
         if pulls
     ]
+
+
+def _find_pulls_being_merged(plan: PlanPresenter) -> set[IssueId]:
+    request = MERGE_REQUESTS.of(plan.audience.state).get(plan.master)
+    if request is None:
+        return set()
+    return {pinned.pull for pinned in request.pulls if pinned.stage is MergeStage.WAITING}
 
 
 def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str | None:
@@ -307,13 +314,19 @@ def _build_review_row(step: MergeStep, viewer: Viewer) -> PageData:
 
 
 def _describe_merge_request(pull: IssueId, viewer: Viewer) -> PageData | None:
-    """Describe what has become of the request to merge ``pull``, or return None if there is no request."""
+    """Describe what has become of the request to merge ``pull``, or return None if there is no request.
+
+    The key ``page`` is the path of the merge page of the item at which the merge was requested.
+    """
     state = viewer.audience.state
     found = find_merge_request(pull, state)
     if found is None:
         return None
     request, pinned = found
+    item = next(item for item, stored in MERGE_REQUESTS.of(state).items() if stored == request)
+    is_visible = viewer.audience.can_see_item(item)
     return {
+        "page": f"/merge/{format_item_path(viewer, item)}" if is_visible else None,
         "by": request.by.login,
         "stage": pinned.stage.value,
         "words": str(describe_stage(pinned.stage, state.policy.language)),
