@@ -31,7 +31,7 @@ VARYING = (
 )
 """Times of day, ports, hashes and durations: each matches any other of its kind."""
 READING_COMMANDS = ("ecos status", "ecos plan")
-HOME_ON_THE_PAGE = "/home/noor"
+HOME_ON_THE_PAGE = "~"
 PATIENCE_SECONDS = 90
 
 
