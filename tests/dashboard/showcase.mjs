@@ -15,7 +15,7 @@ const SCREENS = {
   plan: [plan, "Progress of", "Without an issue"],
   gate: [gate, "Waits for FLUENCE#47", "Merging is blocked"],
   draft: [draft, "the box does not fit work", "discards it"],
-  dashboard: [dashboard, "Needs you", "likely by"],
+  dashboard: [dashboard, "Needs you", "New issues for the plan", "Agents at work"],
 };
 
 async function checkScreen(name, width, [address, ...texts]) {
@@ -50,8 +50,8 @@ try {
   if (PICTURES) {
     await picture("issue", plan, { part: ".card.pinned article", height: 1200 });
     await picture("check", gate, { part: "section.checks" });
-    await picture("dashboard", dashboard, {});
-    await picture("dashboard-master", `${dashboard}/masters/gerivdb/WAZAA/29`, { colorScheme: "dark" });
+    await picture("dashboard", dashboard, { height: 1000 });
+    await picture("dashboard-master", `${dashboard}/masters/gerivdb/WAZAA/29`, { colorScheme: "dark", height: 1000 });
   }
 } finally {
   await browser.close();

@@ -38,7 +38,7 @@ from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
+from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
 from bot.state.model import State
 from bot.state.repo_settings import list_masters_in_order
@@ -246,7 +246,7 @@ def _find_pulls_being_merged(plan: PlanPresenter) -> set[IssueId]:
     request = MERGE_REQUESTS.of(plan.audience.state).get(plan.master)
     if request is None:
         return set()
-    return {pinned.pull for pinned in request.pulls if pinned.stage is MergeStage.WAITING}
+    return {pinned.pull for pinned in request.waiting_pulls}
 
 
 def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str | None:

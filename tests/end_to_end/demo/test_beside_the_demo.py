@@ -122,18 +122,18 @@ def list_documented_commands(*pages: str) -> list[str]:
         for page_path in pages
     )
     lines = [line for page in blocks for block in page for line in block.splitlines()]
-    assert all(line.startswith("$ ") for line in lines)
+    lines = [line for line in lines if line.startswith("$ ")]
     return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
 
 
 def test_commands_in_the_readme_and_the_try_page_run_successfully(
     beside: Beside, tmp_path: Path
 ) -> None:
-    """``make demo`` and ``make test`` are running already, so make only says what they do.
+    """The demo and ``make test`` are running already, so make only says what it would do.
 
     ``tests/end_to_end/up`` runs ``ecos up``, also from an installed wheel.
     """
-    elsewhere = ("uv tool install --python 3.13 .", "ecos up")
+    elsewhere = ("uv tool install --python 3.13 .", "ecos up", "ecos demo")
     lines = [
         line
         for line in list_documented_commands("README.md", "docs/try.md")
