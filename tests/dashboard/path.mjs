@@ -17,7 +17,7 @@ const began = Date.now();
 async function look(name, caption) {
   console.log(`${name} after ${Math.round((Date.now() - began) / 1000)} s`);
   if (caption) {
-    const { y } = await page.locator("main").boundingBox(); // the menu is left out
+    const y = (await page.locator("main").boundingBox()).y - 16; // the menu is left out
     await page.setViewportSize({ ...PANEL, height: Math.ceil(y) + PANEL.height });
     panels.push([caption, (await page.screenshot({ clip: { x: 0, y, ...PANEL } })).toString("base64")]);
   }

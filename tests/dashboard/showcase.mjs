@@ -50,8 +50,8 @@ try {
   if (PICTURES) {
     await picture("issue", plan, { part: ".card.pinned article", height: 1200 });
     await picture("check", gate, { part: "section.checks" });
-    await picture("dashboard", dashboard, { height: 1000 });
-    await picture("dashboard-master", `${dashboard}/masters/gerivdb/WAZAA/29`, { colorScheme: "dark", height: 1000 });
+    await picture("dashboard", dashboard, { height: 988 });
+    await picture("dashboard-master", `${dashboard}/masters/gerivdb/WAZAA/29`, { colorScheme: "dark", height: 988 });
   }
 } finally {
   await browser.close();
