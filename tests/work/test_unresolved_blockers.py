@@ -73,7 +73,7 @@ def test_misspelled_blocker_blocks_parts_and_their_pull_requests_until_corrected
     assert part not in gate.ready()
     assert "cannot find" in str(gate.call("ada", tools.Claim(part)))
     assert gate.labels(CHORE) == gate.labels(part) == ["blocked"]
-    assert "3 blocked" in gate.list_roll_up_texts(PLAN)[0]
+    assert "3 waiting" in gate.list_roll_up_texts(PLAN)[0]
     assert not gate.passes(pull)
     assert "Did you mean `FLUENCE#20`?" in gate.summary(pull)
 

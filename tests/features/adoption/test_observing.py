@@ -176,7 +176,7 @@ def test_adoption_proposal_is_updated_for_indirect_changes_but_not_for_a_new_dat
     harness = build_harness_with_plan()
     harness.say("anna", "FLUENCE#20", "Depends on DevTools#162")
     harness.run_until_idle()
-    assert "1 blocked · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
     harness.say("anna", "DevTools#162", "/ecos claim")
     harness.run_until_idle()
     assert "0 ready" in harness.list_roll_up_texts("WAZAA#29")[0]

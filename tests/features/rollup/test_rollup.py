@@ -90,7 +90,7 @@ def test_progress_counts_each_child_once_and_ignores_merely_related_items() -> N
     play.link(play.item(6), Relation.DEPENDS_ON, PLAN)
     text = play.shown()
 
-    assert "1 of 2 done · 0 blocked · 1 ready" in text
+    assert "1 of 2 done · 0 waiting · 1 ready" in text
     assert "Done: 1" in text
     assert "Related: 3" in text
     assert [text.count(f"WAZAA\\#{number}]") for number in range(2, 7)] == [1] * 5
@@ -106,7 +106,7 @@ def test_counts_in_the_rollup_header_match_the_lengths_of_its_lists() -> None:
     text = play.shown()
     head, _, rest = text.partition("\n")
     done, total, waiting, ready = map(
-        int, re.findall(r"(\d+) of (\d+) done · (\d+) blocked · (\d+) ready", head)[0]
+        int, re.findall(r"(\d+) of (\d+) done · (\d+) waiting · (\d+) ready", head)[0]
     )
 
     table, _, lists = rest.partition("**Ready**")
@@ -136,7 +136,7 @@ def test_checklist_entries_count_toward_progress_unless_they_name_a_linked_item(
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan))
     harness.run_until_idle()
     (text,) = harness.list_roll_up_texts("WAZAA#29")
-    assert "0 of 4 done · 0 blocked · 3 ready · 1 without an issue" in text
+    assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
     harness.act(
@@ -317,11 +317,11 @@ def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_clo
     harness.say("tom", "WAZAA#31", "Part of #29")
     harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
     harness.run_until_idle()
-    assert "0 of 1 done · 1 blocked · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "0 of 1 done · 1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
     harness.run_until_idle()
-    assert "0 of 1 done · 0 blocked · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "0 of 1 done · 0 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
 def test_graph_edge_between_two_children_appears_and_disappears_with_their_link() -> None:
