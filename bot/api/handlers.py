@@ -177,7 +177,9 @@ class OperatorHandlers:
     async def run_command(self, _: Caller, line: types.CommandLine) -> ActResult:
         """Write a command from the terminal into the log, wait for the decision, and return the reply."""
         cause = f"terminal:{uuid.uuid4()}"
-        answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
+        answer = asyncio.create_task(
+            self.replica.shell.wait_for_answer(cause, fails_if_parked=True)
+        )
         proposal = codec.encode_as_proposal(
             Received(TerminalCommandSubmitted(line.operator, line.words)), cause
         )
@@ -185,7 +187,9 @@ class OperatorHandlers:
             await self.ports.log.append([proposal])
             messages = await wait_for(answer, ANSWER_TIMEOUT_SECONDS)
         except TimeoutError:
-            raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
+            raise Outage(
+                f"ecos has the command, but has not run it yet. `ecos why {cause}` shows what becomes of it"
+            ) from None
         finally:
             answer.cancel()
         words = add_terminal_line(line.words, self.ports.history.get_text)

@@ -253,7 +253,7 @@ def read_installations(outcome: Outcome) -> tuple[FetchedInstallation, ...]:
     return tuple(
         map(
             _convert_installation,
-            parse_answer(outcome, list[GitHubInstallation], "the accounts to serve"),
+            parse_answer(outcome, list[GitHubInstallation], "the list of accounts"),
         )
     )
 
@@ -321,9 +321,11 @@ def require_answer(outcome: Outcome, subject: str) -> GitHubAnswer:
     if not isinstance(outcome, GitHubAnswer):
         if TOKEN_REFUSED_PHRASE in outcome.reason:
             raise Outage(outcome.reason)
+        if outcome.reason in ("ConnectError", "ConnectTimeout"):
+            raise Outage("cannot connect to GitHub: check the network")
         raise Outage(f"GitHub gave no answer when asked for {subject}: {outcome.reason}")
     if is_rate_limited(outcome):
-        raise Outage(f"GitHub's rate limit stands before {subject}")
+        raise Outage(f"GitHub's rate limit was reached when ecos asked for {subject}")
     if is_api_version_ended(outcome):
         raise Outage(API_VERSION_ENDED_MESSAGE)
     if outcome.status >= 500:

@@ -9,7 +9,7 @@ from typing import Any, cast
 import pytest
 import structlog
 
-from bot.cli.output.logs import configure_logs
+from bot.cli.output.logs import configure_logs, configure_logs_for_person
 from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.github.port import GitHub
@@ -123,3 +123,18 @@ def test_log_line_about_webhook_has_delivery_id_as_trace_field(
     (told,) = lines()
 
     assert told["trace"] == GUID
+
+
+def test_ecos_up_logs_plain_lines_without_secrets_into_a_pipe(logged, capsys):
+    configure_logs_for_person(SecretRedactor(list_secret_settings({})), "told in another way")
+    structlog.get_logger().info("routine")
+    structlog.get_logger().warning("told in another way")
+    structlog.get_logger().warning("cannot connect to GitHub", attempt=2)
+    logging.getLogger("elsewhere").warning("a library says %s", SECRETS["installation token"])
+
+    lines = capsys.readouterr().err.splitlines()
+
+    assert [line.partition("  ")[2] for line in lines] == [
+        "cannot connect to GitHub  attempt=2",
+        f"a library says {SECRET_PLACEHOLDER}",
+    ]

@@ -41,6 +41,7 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
         ("api#1 --agent mine --slots 0", {}, 2, "--slots"),
         ("api#1 --agent mine", {}, 1, "start it with `ecos serve`"),
         ("status", {}, 1, "start it with `ecos serve`"),
+        ("status", {}, 1, ": `ecos up` sets one up and starts it."),
         ("stauts", {}, 2, "'stauts' is neither an issue nor a command: check, logs, pause"),
         ("set mine --minutes 0", {}, 2, "Invalid value for '--minutes'"),
         ("set mine --attempts 0", {}, 2, "Invalid value for '--attempts'"),

@@ -113,6 +113,12 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     yield f"{row.name}: {state}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
+    if row.reached_daily_limit:
+        option = row.reached_daily_limit.replace("_", "-")
+        yield (
+            f"  limit reached: {option}. No agent starts before midnight UTC, "
+            f"unless you raise it with `ecos run set {row.name} --{option} N`."
+        )
     if row.is_asking:
         yield "  runner: waits for work"
     elif row.is_asking is False and not row.running:

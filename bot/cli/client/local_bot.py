@@ -63,7 +63,10 @@ def _choose_start_advice(environment: Mapping[str, str]) -> str:
             ):
                 return "a scan only reads. Start the bot with `ecos up`, and then run this again"
         return "start it with `ecos serve`"
-    return f"start it with `ecos serve`, or set one up with `ecos init`. Without a bot, {FIRST_STEPS_HINT}"
+    return (
+        "`ecos up` sets one up and starts it. On a server, start it with `ecos serve`. "
+        f"Without a bot, {FIRST_STEPS_HINT}"
+    )
 
 
 def _read_bot_file(path: Path, environment: Mapping[str, str]) -> str:

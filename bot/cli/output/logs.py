@@ -6,17 +6,26 @@ Logs of other libraries are handled in the same way. Every line about a delivery
 import logging
 import re
 import sys
+import time
 
 import structlog
 from structlog.typing import EventDict, Processor, WrappedLogger
 
+from bot.cli.output.formatting import replace_hidden_characters
 from bot.cli.output.redaction import SecretRedactor
 
 _DELIVERY_GUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", re.IGNORECASE)
 
 
 def configure_logs(redaction: SecretRedactor) -> None:
-    """Send all logs to standard error. Call it once per process."""
+    """Send all logs to standard error: as JSON lines, or as readable lines if that is a terminal."""
+    render: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
+    if sys.stderr.isatty():
+        render = structlog.dev.ConsoleRenderer(colors=False)
+    _send_logs_to_standard_error(redaction, render)
+
+
+def _send_logs_to_standard_error(redaction: SecretRedactor, render: Processor) -> None:
     steps: list[Processor] = [
         structlog.stdlib.add_log_level,
         structlog.processors.TimeStamper(fmt="iso", utc=True),
@@ -25,9 +34,6 @@ def configure_logs(redaction: SecretRedactor) -> None:
         _add_trace_id,
         lambda _, __, event: redaction.redact_value(event),
     ]
-    render: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
-    if sys.stderr.isatty():
-        render = structlog.dev.ConsoleRenderer(colors=False)
     handler = logging.StreamHandler(sys.stderr)
     handler.setFormatter(
         structlog.stdlib.ProcessorFormatter(
@@ -42,8 +48,8 @@ def configure_logs(redaction: SecretRedactor) -> None:
     )
 
 
-def hide_routine_logs(*hidden_events: str) -> None:
-    """Log only warnings and errors from now on, for a terminal that a person reads.
+def configure_logs_for_person(redaction: SecretRedactor, *hidden_events: str) -> None:
+    """Log only warnings and errors from now on, as plain lines, also into a pipe or a file.
 
     The ``hidden_events`` are dropped too, since the user is told of them in another way.
     """
@@ -53,10 +59,23 @@ def hide_routine_logs(*hidden_events: str) -> None:
             raise structlog.DropEvent
         return event
 
+    _send_logs_to_standard_error(redaction, _render_plain_line)
     structlog.configure(
         processors=[drop_hidden_events, *structlog.get_config()["processors"]],
         wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING),
     )
+
+
+def _render_plain_line(_: WrappedLogger, __: str, event: EventDict) -> str:
+    """Render the local time and the message, followed by the other fields and by any traceback."""
+    fields = [
+        f"{name}={value!r}"
+        for name, value in event.items()
+        if name not in ("event", "level", "timestamp", "trace", "exception")
+    ]
+    line = "  ".join([time.strftime("%H:%M:%S"), str(event.get("event", "")), *fields])
+    traceback_lines = str(event.get("exception", "")).splitlines()
+    return "\n".join(map(replace_hidden_characters, [line, *traceback_lines]))
 
 
 def _add_trace_id(_: WrappedLogger, __: str, event: EventDict) -> EventDict:

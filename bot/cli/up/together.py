@@ -10,7 +10,7 @@ import click
 
 from bot.cli.admin.serve import prepare_settings, start_bot, wait_for_stop
 from bot.cli.output.formatting import print_safe_text
-from bot.cli.output.logs import hide_routine_logs
+from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
 from bot.cli.up.model import find_model_fault
@@ -34,7 +34,7 @@ _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
     """Run the bot, the dashboard and the runner until Ctrl-C. Where the user has chosen no port, a free one is used."""
-    hide_routine_logs(STANDING_BACK_MESSAGE)
+    configure_logs_for_person(terminal.redaction, STANDING_BACK_MESSAGE)
     environment = terminal.load_settings()
     ports = {name: environment.get(name, "").strip() or "0" for name in _PORT_VARIABLES}
     settings = prepare_settings({**environment, **ports, "ECOS_POLL": "yes"}, None)

@@ -426,6 +426,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The money used today (UTC)."""
     is_asking: bool | None = None
     """Whether a runner of this profile is asking for work. It is None in the answer of an older bot."""
+    reached_daily_limit: str | None = None
+    """The name of the daily limit that keeps the profile idle until tomorrow (UTC), if one does."""
 
 
 class RunListing(Struct, frozen=True):

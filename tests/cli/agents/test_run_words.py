@@ -1,10 +1,12 @@
-"""``ecos run status`` names the ending of an attempt as the run's comment and the dashboard do."""
+"""``ecos run status`` names endings as the run's comment and the dashboard do, and flags a reached limit."""
 
 import pytest
 
-from bot.cli.agents.run_control import _describe_run_state
-from bot.features.runs.arguments import RunRow
+from bot.cli.agents.run_control import _describe_run_state, _render_profile
+from bot.features.runs.arguments import List, RunRow
 from bot.record.clients import AgentAttemptEnding
+from bot.vocabulary import DAY
+from tests.features.runs.run_harness import PROFILE, RunHarness
 
 
 @pytest.mark.parametrize(
@@ -33,3 +35,19 @@ def test_run_status_uses_the_words_of_the_comment(exact_ending, repairs, words):
     )
 
     assert _describe_run_state(row) == words
+
+
+def test_run_status_flags_a_reached_daily_limit_until_the_next_day():
+    harness = RunHarness()
+    harness.limit(daily_attempts=1)
+
+    def render_status():
+        (row,) = harness.ask(List()).profiles
+        return "\n".join(_render_profile(row))
+
+    assert "limit reached" not in render_status()
+    harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE)
+    assert "limit reached: daily-attempts." in render_status()
+    assert f"`ecos run set {PROFILE} --daily-attempts N`" in render_status()
+    harness.wait(DAY)
+    assert "limit reached" not in render_status()

@@ -91,9 +91,16 @@ def test_bot_edit_is_not_attributed_to_the_comment_author_while_graphql_fails(
 
 def test_outage_warning_with_a_user_token_avoids_github_app_terms() -> None:
     harness = PollingHarness("anna")
+    with fail_github_calls(GitHubAnswer(502)):
+        (warning,) = harness.wait(POLL_ROUND_MS).warnings
+    assert "when asked for the list of accounts" in warning
+
+
+def test_outage_warning_without_a_network_says_what_to_check() -> None:
+    harness = PollingHarness("anna")
     with fail_github_calls():
         (warning,) = harness.wait(POLL_ROUND_MS).warnings
-    assert "when asked for the accounts to serve" in warning
+    assert warning.startswith("cannot connect to GitHub: check the network; ecos keeps trying")
 
 
 def test_title_change_is_detected_when_the_issue_also_got_a_comment_two_days_ago() -> None:

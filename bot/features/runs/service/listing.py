@@ -74,6 +74,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
     pause = budget.pause
     running = budget.account.running
     today = get_usage_today(budget.account, budget.now)
+    reached_limit = budget.exhausted_daily_limit
     return types.ProfileRow(
         name=name,
         limits=convert_settings_to_limits(budget.limits),
@@ -84,6 +85,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         seconds=(today.time + sum(booking.time for booking in running)) / 1000,
         dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / MICROS_PER_DOLLAR,
         is_asking=runners.is_asking(name, budget.now),
+        reached_daily_limit=reached_limit.value if reached_limit else None,
     )
 
 
