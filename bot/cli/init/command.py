@@ -152,7 +152,7 @@ def _choose_policy_path(
     exported = terminal.environment.get(POLICY_VARIABLE, "").strip()
     if exported and Path(exported).resolve() != file.resolve():
         raise Misconfigured(
-            f"{POLICY_VARIABLE} names another file than --file, and comes first: unset it"
+            f"{POLICY_VARIABLE} names a different file than --file, and would override it: unset the variable"
         )
     files.check_policy_path(file, replace=options.replace)
     return file
@@ -180,7 +180,7 @@ def _require_user_login(reader: ScanClient, options: Options) -> str:
         )
     if (login := reader.fetch_login()) is None:
         raise Misconfigured(
-            f"The token from {reader.source} is no user's: {SIGN_IN_ADVICE} to yours"
+            f"The token from {reader.source} does not belong to a user account: {SIGN_IN_ADVICE} to your own token"
         )
     return login
 

@@ -160,7 +160,7 @@ def save_settings(folder: Path, changes: Mapping[str, str]) -> None:
     except OSError as error:
         remove_file(temporary_file)
         raise Misconfigured(
-            f"{get_settings_path(folder)} cannot be written ({error.strerror}): mend this, and try again"
+            f"{get_settings_path(folder)} cannot be written ({error.strerror}): fix this, and try again"
         ) from None
 
 
@@ -198,5 +198,5 @@ def write_policy_file(file: Path, answers: InitAnswers, settings: Settings) -> N
             replace_file(temporary_settings, get_settings_path(folder))
     except OSError as error:
         raise Misconfigured(
-            f"{error.filename or file} cannot be written ({error.strerror}): mend this, and run `ecos init --replace`"
+            f"{error.filename or file} cannot be written ({error.strerror}): fix this, and run `ecos init --replace`"
         ) from None

@@ -62,7 +62,7 @@ def accept_tests(proposals: Mapping[str, RepositorySteps], environment: Mapping[
         replace_file(temporary_file, file)
     except OSError as error:
         raise Misconfigured(
-            f"{file} cannot be written ({error.strerror}): mend this, and try again"
+            f"{file} cannot be written ({error.strerror}): fix this, and try again"
         ) from None
 
 

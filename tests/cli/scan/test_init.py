@@ -238,7 +238,7 @@ def test_init_keeps_other_settings_and_supports_custom_policy_path(
         ("init --yes", {"GH_TOKEN": ""}, 2, "gh auth login"),
         ("init --yes", {"GH_TOKEN": "ghp_expired"}, 1, "may have expired"),
         ("init --yes", {"ECOS_APP_ID": "7"}, 2, "ECOS_APP_ID is set"),
-        ("init --yes --file a.yml", {"ECOS_ECOSYSTEM": "b.yml"}, 2, "names another file"),
+        ("init --yes --file a.yml", {"ECOS_ECOSYSTEM": "b.yml"}, 2, "names a different file"),
         ("init --yes --file .", {}, 2, "is a folder"),
         ("init --yes --file no/such.yml", {}, 2, "cannot be written"),
         ("init --yes --owner octo/api", {}, 2, "--name selects repositories"),

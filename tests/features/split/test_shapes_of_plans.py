@@ -196,7 +196,7 @@ def test_table_dependency_is_either_resolved_or_leaves_its_issue_unticked():
     assert len(comment.parse_proposal(proposal).unticked) == 5
     assert "is not ticked: it waits for `T99`" in proposal
     assert "is not ticked: it waits for `FLUENCE#999`" in proposal
-    assert "Also not ticked, for depending on such an issue: N7." in proposal
+    assert "Also not ticked, because they depend on an unticked issue: N7." in proposal
 
 
 @long
