@@ -69,7 +69,10 @@ def test_listed_goal_without_an_issue_keeps_plan_open():
     text = "**Planned:**\n1. Store gift cards\n2. Vouchers"
     harness = PlanHarness(text, sub_issues=(STORE,))
     harness.close(STORE)
-    assert "check:**\n\n- Vouchers *(listed in the plan, but has no issue)*\n\n" in harness.read_rollup()
+    assert (
+        "check:**\n\n- Vouchers *(listed in the plan, but has no issue)*\n\n"
+        in harness.read_rollup()
+    )
 
     harness.rewrite("anna", PLAN, f"{text} ✅")
     assert "can be closed" in harness.read_rollup()

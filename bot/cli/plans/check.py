@@ -151,7 +151,8 @@ def _with_cache_and_retries(ask: SendCall) -> SendCall:
             return outcome
         if outcome.status == 401:
             raise Misconfigured(
-                "GITHUB_TOKEN: GitHub refuses this token, or the one that ecos used instead. It may have expired: give a new one"
+                "GITHUB_TOKEN: GitHub refuses it, or the token that ecos used instead. "
+                "It may have expired: give a new one"
             )
         if outcome.status == 403 and path.endswith("/permission"):
             return GitHubAnswer(404)

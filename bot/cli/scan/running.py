@@ -145,7 +145,8 @@ def read_scan_environment(terminal: Terminal) -> Mapping[str, str]:
         != read_variables_with_defaults(terminal.environment)[API_URL_VARIABLE]
     ):
         raise Misconfigured(
-            f"{get_settings_path(folder)} names another GitHub, and no file may say where a scan sends your token: "
+            f"{get_settings_path(folder)} names another GitHub server. "
+            "To protect your token, a scan takes no address from a file: "
             f"set {API_URL_VARIABLE} as it is there, or name another folder in ECOS_DATA_DIR"
         )
     return environment

@@ -109,7 +109,8 @@ class ScanSession:
             )
         raise UserMistake(
             f"No repository of {owner} is selected: check the names and topics, "
-            "and that the repositories are neither forks nor archived (docs/reference/configuration.md#select-repositories)"
+            "and that the repositories are neither forks nor archived "
+            "(docs/reference/configuration.md#select-repositories)"
         )
 
     async def _read_targets(

@@ -45,7 +45,8 @@ def parse_model_choice(answer: str, environment: Mapping[str, str]) -> dict[str,
     variable = "".join(words[2:]).removeprefix("$env:").strip("$%")
     if variable and not environment.get(variable, "").strip():
         raise Misconfigured(
-            "The third word must be the name of an environment variable that is set: put the key into a variable, and write its name"
+            "The third word must be the name of an environment variable that is set: "
+            "put the key into a variable, and write its name"
         )
     settings = {
         "ECOS_LLM": f"openai/{name}",

@@ -65,7 +65,9 @@ def test_split_proposes_no_issue_for_a_line_that_references_an_unlinked_issue() 
 def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     world = start_with_split_proposal(rules=build_test_policy(agent_rules={"label": "agent-ready"}))
     text = world.list_reply_texts(HERE)[-1]
-    assert "No model was used: ecos proposes one issue for each open line that has none yet." in text
+    assert (
+        "No model was used: ecos proposes one issue for each open line that has none yet." in text
+    )
     assert "- [x] N1 `Load tests by anna`\n- [x] N2 `Latency report" in text
     assert "```mermaid" in text
     assert (world.filed(), world.counts()) == ([], (5, 4))
@@ -171,7 +173,7 @@ def test_docs_lines_adds_the_numbers_of_filed_issues_to_the_plan() -> None:
         ("needs:\n", "needs: WAZAA#999\n", "N1, `WAZAA#999`: That is neither a key"),
         ("needs:\n", "needs: N2, #30, N9\n", ":\n\n- N1, `N9`: That is neither a key"),
         ("Do this line", "See WAZAA#999. Do this line", "N1: It needs or cites something unknown"),
-        ("needs:\n", "neds: N2\n", "N1, `neds: N2`: That is no field"),
+        ("needs:\n", "neds: N2\n", "N1, `neds: N2`: That field is unknown"),
         ("Do this line", "```\ncode\n```\nDo this line", "N1: I cannot read it"),
         ("Do this line", "Ask @rita. Do this line", "N1: It would notify somebody"),
         ("lines: 4", "lines: 1", "N1, `1`: Its lines must be"),
