@@ -12,7 +12,7 @@ from typing import Any, cast
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
-from bot.lab.runs.repositories import Repositories, plain_environment
+from bot.lab.git_hosting.repositories import Repositories, plain_environment
 from bot.lab.sandbox.model.git import Signature
 from bot.runner.git.check import PathProblem, PublishRules, check_changes
 from bot.runner.git.diff import read_diff

@@ -23,7 +23,7 @@ from benchmarks.inputs.plans import (
     start_plan,
 )
 from benchmarks.reviews import draw_tasks, measure_reviews
-from bot.lab.runs.git_server import PUSHED
+from bot.lab.git_hosting.git_server import PUSHED
 from bot.lab.runs.lab import OWNER, Event, Lab, run_lab
 from bot.lab.runs.plan import out_of_order
 from bot.lab.runs.scripts import Step

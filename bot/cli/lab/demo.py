@@ -36,7 +36,6 @@ from bot.config.variables import read_variables_with_defaults
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.lab.audit.projection import Projection
-from bot.lab.demo import showcase
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos
 from bot.lab.demo.dashboard import dashboard_line
@@ -47,7 +46,7 @@ from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.runs import night, together
+from bot.lab.runs import night, showcase, together
 from bot.lab.runs.lab import Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story

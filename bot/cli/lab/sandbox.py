@@ -23,7 +23,7 @@ from bot.config.folder import get_app_key_path, get_ledger_path, get_local_group
 from bot.config.values import read_key_file, validate_http_url
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.demo.dashboard import port_beside
-from bot.lab.runs.git_server import serve_git
+from bot.lab.git_hosting.git_server import serve_git
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.rights import role_of

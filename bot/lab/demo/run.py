@@ -40,7 +40,7 @@ from bot.lab.demo.polling import INTERVAL, PACE, PollAs, Polled
 from bot.lab.demo.rest import Bots, asleep, at_rest, missed
 from bot.lab.demo.sabotage import Sabotage
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
-from bot.lab.runs.git_server import GitServer, serve_git
+from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits

@@ -29,9 +29,9 @@ from bot.lab.audit.teamwork import issue_named, ref_named
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.run import DemoRun, Variant, demo_run
 from bot.lab.demo.timeouts import TIMEOUTS
-from bot.lab.runs.git_server import GitServer
+from bot.lab.git_hosting.git_server import GitServer
+from bot.lab.git_hosting.repositories import OLDEST_GIT, plain_environment
 from bot.lab.runs.person import Person, closed_by
-from bot.lab.runs.repositories import OLDEST_GIT, plain_environment
 from bot.lab.runs.scripts import Scripts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect

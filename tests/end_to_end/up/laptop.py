@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 from immutables import Map
 
+from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.runs import agent
-from bot.lab.runs.git_server import GitServer, serve_git
 from bot.lab.runs.scripts import Scripts
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository

@@ -8,8 +8,8 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab, run_lab, shop
-from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import RepoName

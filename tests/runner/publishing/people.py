@@ -4,7 +4,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
-from bot.lab.runs.git_server import PUSHED
+from bot.lab.git_hosting.git_server import PUSHED
 from bot.lab.runs.lab import REVIEWER, USER
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.code import receive

@@ -15,9 +15,9 @@ from starlette.responses import Response
 
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
-from bot.lab.runs.git_server import PUSH
+from bot.lab.git_hosting.git_server import PUSH
+from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, run_lab, shop
-from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.profiles import AgentLaunchProfile

@@ -11,8 +11,8 @@ from immutables import Map
 from starlette.requests import Request
 from starlette.responses import Response
 
-from bot.lab.runs.push_rules import PushRules, refuse_push
-from bot.lab.runs.repositories import OLDEST_GIT, Repositories
+from bot.lab.git_hosting.push_rules import PushRules, refuse_push
+from bot.lab.git_hosting.repositories import OLDEST_GIT, Repositories
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.call import can_see
 from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 from tempfile import TemporaryDirectory
 
-from bot.lab.runs.repositories import HEADS, Repositories
+from bot.lab.git_hosting.repositories import HEADS, Repositories
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.vocabulary import RepoId
 

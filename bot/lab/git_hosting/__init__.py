@@ -1,0 +1,1 @@
+"""Real git repositories behind the simulated GitHub, served over HTTP."""
