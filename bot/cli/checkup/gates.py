@@ -95,7 +95,8 @@ def _check_gate(
     if None in required_apps and app is not None:
         return report_warning(
             subject,
-            f"{DEPENDENCIES_CHECK_NAME!r} may come from any App: choose ecos as its source in the ruleset",
+            f"{DEPENDENCIES_CHECK_NAME!r} may come from any App: "
+            "in the ruleset, choose the App that you made for ecos as its source",
         )
     if other_apps := ", ".join(
         str(app_id) for app_id in required_apps if app_id not in (app, None)
