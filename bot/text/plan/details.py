@@ -24,6 +24,8 @@ MAX_DETAIL_CHARS = 1_000
 """The maximum length of one line of details, in code points."""
 _CRITERION_NUMBER = compile_lazily(r"^#[0-9]{1,3} ")
 _ROW_NUMBER = compile_lazily(r"[#№]?[0-9]+\.?")
+_SHORT_TASK_ID = compile_lazily(r"T-?[0-9][a-z]?[.:]? ")
+"""Matches an ID such as ``T3``. It is too short to show that a line is a task, but a task may begin with it."""
 _REPOSITORY_PREFIX = compile_lazily(
     r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)"
 )
@@ -107,7 +109,7 @@ class TaskDetailsReader:
     def list_repository_hints(self, task: OutlineEntry) -> list[RepositoryHint]:
         """List the words that may name the repository of ``task``, the most specific first."""
         title = self.read_title(task)
-        task_id = TASK_ID.match(title.words)
+        task_id = TASK_ID.match(title.words) or _SHORT_TASK_ID.match(title.words)
         begin = task_id.end() if task_id else 0
         hints: list[RepositoryHint] = []
         if prefix := _REPOSITORY_PREFIX.match(title.words, begin):

@@ -252,3 +252,15 @@ def test_user_story_issue_keeps_angle_bracket_placeholders_and_cites_the_common_
 
 def test_prerequisite_task_list_blocks_a_plan_but_its_own_spec_documents_do_not():
     assert find_awaited_plans(STORY) == ["../002-login/tasks.md"]
+
+
+def test_repository_prefix_is_found_after_a_task_id_of_any_length():
+    world = start_with_split_proposal(
+        "- [ ] T3 FLUENCE: Draw\n- [ ] T-4: [FLUENCE] Sort\n- [ ] T005 FLUENCE: Read"
+    )
+
+    assert [(issue.repository.rpartition("/")[2], issue.title) for issue in read_issues(world)] == [
+        ("FLUENCE", "T3 Draw"),
+        ("FLUENCE", "T-4: Sort"),
+        ("FLUENCE", "T005 Read"),
+    ]
