@@ -18,7 +18,7 @@ from bot.cli.init.options import Options, list_options
 from bot.cli.init.other_writer import warn_of_other_writer
 from bot.cli.init.preview import WritePreview, build_write_preview
 from bot.cli.init.privacy import explain_privacy, list_organizations
-from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
+from bot.cli.output.formatting import print_safe_text, show_result, wants_json
 from bot.cli.output.questions import prompt_until_valid
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import ScanClient, describe_scan_problem, read_scan_environment
@@ -95,7 +95,8 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
             )
         with reader.open_ledger(folder) as ledger:
             plans = PlanMenu(ledger, session.repos)
-            print_safe_text("\n".join(_render_scan_summary(session, plans)))
+            print_safe_text("\n".join(_render_scan_summary(session)))
+            print_safe_text("\n".join(plans.render_lines(plans.resolve_issues(options.master))))
             answers = InitAnswers(
                 _list_owner_logins(session),
                 selection,
@@ -246,8 +247,8 @@ def _choose_master_issues(options: Options, plans: PlanMenu) -> tuple[IssueRef, 
     )
 
 
-def _render_scan_summary(session: ScanSession, plans: PlanMenu) -> Iterator[str]:
-    """Yield the lines that say what was read, which repositories were left out, and which open plans were found."""
+def _render_scan_summary(session: ScanSession) -> Iterator[str]:
+    """Yield the lines that say what was read, and which repositories were left out."""
     count = len(session.repos)
     repos = {*session.repos}
     items = sum(item.repo in repos for item in session.state.items)
@@ -255,8 +256,6 @@ def _render_scan_summary(session: ScanSession, plans: PlanMenu) -> Iterator[str]
     reasons = Counter(map(_explain_why_left_out, session.left_out))
     if reasons:
         yield f"Left out: {', '.join(f'{number} {reason}' for reason, number in sorted(reasons.items()))}."
-    yield f"\n{format_count(len(plans.listed), 'open plan')}{':' if plans.listed else '.'}"
-    yield from plans.render_lines()
 
 
 def _explain_why_left_out(repository: Found) -> str:

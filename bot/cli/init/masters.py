@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 
 from bot.cli.client.ledger import LedgerView
-from bot.cli.output.formatting import align_columns, collapse_whitespace
+from bot.cli.output.formatting import align_columns, collapse_whitespace, format_count
 from bot.cli.scan.report import Data, PlanReport
 from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
@@ -24,15 +24,21 @@ class PlanMenu:
     def __init__(self, ledger: LedgerView, repos: Collection[RepoId]) -> None:
         self._ledger = ledger
         self._repos = repos
-        plans = PlanReport(ledger.build_audience(), repos).list_plans()
+        self._report = PlanReport(ledger.build_audience(), repos)
+        plans = self._report.list_plans()
         self.listed = [plan for plan in plans if plan["state"] == "open"]
         """The open plans: first the proposed ones, then the newest."""
         self.listed.sort(key=lambda plan: not _is_worth_proposing(plan))
         self.proposed: list[Data] = [*filter(_is_worth_proposing, self.listed)][:MAX_PROPOSED_PLANS]
         """The plans that ecos suggests as master issues."""
 
-    def render_lines(self) -> Iterator[str]:
-        """Yield a numbered row for each of the first plans, and a line that counts the rest."""
+    def render_lines(self, named: Iterable[IssueRef]) -> Iterator[str]:
+        """Yield the number of open plans, a numbered row for each of the first, and a line that counts the rest.
+
+        The issues that the user has ``named`` as master issues are plans, even if the scan did not take them for any.
+        """
+        plans = [*self._describe_unlisted_plans(named), *self.listed]
+        yield f"\n{format_count(len(plans), 'open plan')}{':' if plans else '.'}"
         rows = [
             (
                 f"{row_number:>3}",
@@ -40,11 +46,11 @@ class PlanMenu:
                 f"{plan['done']} of {plan['total']} done",
                 _shorten_title(plan),
             )
-            for row_number, plan in enumerate(self.listed[:MAX_LISTED_PLANS], start=1)
+            for row_number, plan in enumerate(plans[:MAX_LISTED_PLANS], start=1)
         ]
         if rows:
             yield from align_columns(rows)
-        if hidden_count := len(self.listed[MAX_LISTED_PLANS:]):
+        if hidden_count := len(plans[MAX_LISTED_PLANS:]):
             yield f"     and {hidden_count} more: `{get_program_name()} status` lists all"
 
     def parse_answer(self, answer: str) -> tuple[IssueRef, ...]:
@@ -66,6 +72,16 @@ class PlanMenu:
         groups = {NO_PLANS: [], ALL_PLANS: [plan["item"] for plan in self.listed]}
         items = (item for word in words for item in groups.get(word.casefold(), [word]))
         return tuple(dict.fromkeys(map(self._resolve_issue, items)))
+
+    def _describe_unlisted_plans(self, issues: Iterable[IssueRef]) -> list[Data]:
+        """Describe as plans those of ``issues`` that are open and not in the list."""
+        listed_items = {plan["item"] for plan in self.listed}
+        items = (self._ledger.resolve_item(str(issue)) for issue in issues)
+        return [
+            plan
+            for plan in map(self._report.build_roll_up, items)
+            if plan["state"] == "open" and plan["item"] not in listed_items
+        ]
 
     def _get_item_in_row(self, row_number: int) -> str:
         if not 1 <= row_number <= len(self.listed[:MAX_LISTED_PLANS]):

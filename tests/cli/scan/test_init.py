@@ -326,3 +326,13 @@ def test_init_warns_when_check_for_another_installation_fails(
 
     assert told.code == 0
     assert "could not check whether another installation writes as @anna" in told.out
+
+
+def test_init_lists_a_named_master_issue_that_the_scan_took_for_no_plan(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
+    hub.act(acts.OpenIssue("solo", RepoName("solo", "open"), "Harvest", "- [ ] #1"))
+
+    told = run("init", "--yes", "--master", "open#2", GH_TOKEN="ghp_solo")
+
+    assert "1 open plan:\n  1  solo/open#2  0 of 1 done  Harvest\n" in told.out
