@@ -96,6 +96,23 @@ def test_large_plan_is_truncated_to_screen_height_with_rows_of_each_open_status(
     assert lines[-1] == "437 more: ecos status 'api#1' --all"
 
 
+def test_plan_without_open_work_shows_its_finished_work(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)
+    item = {"item": "acme/api#1", "url": "https://github.com/", "title": "Harvest"}
+    work = {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "tasks", "dropped")}
+    work["done"] = [item | {"title": "Store harvests", "status": "done", "reasons": []}] * 3
+    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0}
+    plan = {"total": 3, "activity": "live", "state": "open", "work": work, "indirect": False}
+
+    screen.show_roll_up(item | counts | plan, whole=False)
+
+    shown = capsys.readouterr().out
+    assert shown.count("Store harvests") == 3
+    assert "more:" not in shown
+
+
 def test_markup_and_escape_codes_in_user_text_are_not_interpreted(
     capsys: pytest.CaptureFixture[str],
 ) -> None:

@@ -123,7 +123,8 @@ def _summarize_idle_plans(plans: list[Data]) -> str:
 def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     """Print a plan with its progress and its work.
 
-    Without ``whole``, a terminal shows only as much of the open work as fits on it.
+    Without ``whole``, a terminal shows only as much of the open work as fits on it, or of the finished work if
+    none is open.
     """
     if not is_stdout_terminal():
         _print_lines(partial(_render_roll_up, plan))
@@ -133,7 +134,9 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     title = Text.assemble(_build_item_link(plan), "  ", (_sanitize_line(plan["title"]), "bold"))
     output.print(title, no_wrap=not whole, overflow="ellipsis")
     output.print(Text.assemble(_render_progress(plan), "\n"))
-    keys = _TABLE_GROUP_ORDER if whole else _TABLE_GROUP_ORDER[: _TABLE_GROUP_ORDER.index("done")]
+    open_keys = _TABLE_GROUP_ORDER[: _TABLE_GROUP_ORDER.index("done")]
+    has_open_work = any(work[key] for key in open_keys)
+    keys = open_keys if has_open_work and not whole else _TABLE_GROUP_ORDER
     groups = [[_build_work_row(entry, ticked=key == "done") for entry in work[key]] for key in keys]
     max_rows = sum(map(len, groups)) if whole else max(10, output.height - 9)
     rows = _select_rows_that_fit(groups, max_rows)
