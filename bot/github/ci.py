@@ -6,6 +6,7 @@ Like :mod:`bot.github.reader`, this module sends nothing.
 https://docs.github.com/rest/checks/runs and https://docs.github.com/rest/commits/statuses
 """
 
+from collections.abc import Sequence
 from datetime import datetime
 from hashlib import sha256
 
@@ -21,6 +22,8 @@ IS_FAILURE_BY_CONCLUSION = {
 Other values, such as ``cancelled`` or ``pending``, say nothing about the code, so the result before them
 still counts.
 """
+SUCCESS = "success"
+SKIPPED = "skipped"
 CANCELLED = "cancelled"
 """The conclusion of a cancelled run. A job of GitHub Actions that ran out of time has it too, and so has its
 workflow run.
@@ -132,6 +135,21 @@ def is_own_check(name: str) -> bool:
     ``ecos`` are.
     """
     return name.partition(" / ")[0] == "ecos"
+
+
+def conclude_without_own_jobs(jobs: Sequence[WorkflowJob]) -> str | None:
+    """Return the conclusion that a workflow run with ``jobs`` has if the jobs of ecos's Action do not count.
+
+    Such a job fails for an open dependency, which says nothing about the code. The result is ``success`` if
+    another job passed, and ``skipped`` if no other job ran. It is ``None`` if the run's own conclusion holds,
+    because no job is ecos's, or because another job failed or was cancelled.
+    """
+    conclusions = [job.conclusion or "" for job in jobs if not is_own_check(job.name)]
+    if len(conclusions) == len(jobs):
+        return None
+    if CANCELLED in conclusions or any(map(IS_FAILURE_BY_CONCLUSION.get, conclusions)):
+        return None
+    return SUCCESS if SUCCESS in conclusions else SKIPPED
 
 
 def hash_name(group: str, name: str) -> int:

@@ -127,8 +127,7 @@ async def _examine_jobs(
     jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
     if any(job.run_attempt > run.attempt for job in jobs):
         return None
-    # A job of ecos's Action fails for an open dependency, which says nothing about the code.
-    has_own_job = any(ci.is_own_check(job.name) for job in jobs)
+    conclusion = ci.conclude_without_own_jobs(jobs)
     jobs = [job for job in jobs if not ci.is_own_check(job.name)]
     failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
@@ -143,9 +142,8 @@ async def _examine_jobs(
         failed_jobs += timed_out_jobs
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
     failed_jobs = failed_jobs or cancelled_jobs
-    if has_own_job and not failed_jobs:
-        has_passed_job = any(job.conclusion == "success" for job in jobs)
-        return replace(run, failed=False, name=None) if has_passed_job else None
+    if conclusion is not None:
+        return replace(run, failed=False, name=None) if conclusion == ci.SUCCESS else None
     failed_steps = {
         ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps
     }

@@ -1,6 +1,5 @@
 """Reads all CI results of a commit from GitHub, since the state lacks those that are still running."""
 
-from collections.abc import Iterator
 from datetime import datetime
 
 from bot.features.merging.remote_repository import RemoteRepository
@@ -13,7 +12,6 @@ from bot.vocabulary import Instant
 RECENT_PULLS_TO_SAMPLE = 5
 """The number of other pull requests that ecos looks at to learn whether a repository has checks."""
 _PASSED_CONCLUSIONS = ("success", "neutral")
-_SKIPPED_CONCLUSION = "skipped"
 _DEPENDENCY_GATES = ("ecos", DEPENDENCIES_CHECK_NAME)
 _RUNNING_CONCLUSIONS = (None, "pending")
 
@@ -52,7 +50,15 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository) -> CiResults:
     runs = await remote.fetch_list(ci.build_commit_workflow_runs_endpoint(commit))
     checks = await remote.fetch_list(ci.build_check_runs_endpoint(commit))
     statuses = await remote.fetch_list(ci.build_statuses_endpoint(commit))
-    results = list(_list_newest_workflow_results(runs or []))
+    # Each job is also a check run, so most commits need no request for jobs.
+    may_have_own_job = checks is None or any(
+        check.app and check.app.is_actions and ci.is_own_check(check.name) for check in checks
+    )
+    results: list[CiResult] = []
+    for run in _list_newest_runs(runs or []):
+        needs_jobs = may_have_own_job and run.conclusion and not ci.is_own_check(run.name or "")
+        jobs = await remote.fetch_list(ci.build_jobs_endpoint(run.id)) if needs_jobs else None
+        results += _list_run_results(run, jobs or [])
     for check in checks or ():
         is_job_of_run = bool(runs and check.app and check.app.is_actions)
         if not is_job_of_run:
@@ -63,7 +69,7 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository) -> CiResults:
         CiResult(status.context, status.state, to_instant(status.updated_at))
         for status in statuses or ()
     )
-    results = [result for result in results if result.end != _SKIPPED_CONCLUSION]
+    results = [result for result in results if result.end != ci.SKIPPED]
     return CiResults(
         checks=tuple(result for result in results if _counts_as_check(result)),
         gates=tuple(result for result in results if not _counts_as_check(result)),
@@ -92,17 +98,29 @@ async def do_recent_pulls_have_checks(number: int, remote: RemoteRepository) -> 
     return False
 
 
-def _list_newest_workflow_results(runs: list[ci.WorkflowRun]) -> Iterator[CiResult]:
-    """Yield the result of the newest run of each workflow and event, ignoring skipped runs.
+def _list_newest_runs(runs: list[ci.WorkflowRun]) -> list[ci.WorkflowRun]:
+    """List the newest run of each workflow and event, ignoring skipped runs.
 
     The earlier runs do not count, since the newest one has often cancelled them.
     """
-    not_skipped = (run for run in runs if run.conclusion != _SKIPPED_CONCLUSION)
+    not_skipped = (run for run in runs if run.conclusion != ci.SKIPPED)
     oldest_first = sorted(not_skipped, key=lambda run: run.run_number)
     newest = {(run.workflow_id, run.event): run for run in oldest_first}
-    for run in newest.values():
-        began = _to_instant_or_zero(run.run_started_at or run.updated_at)
-        yield CiResult(run.name or "", run.conclusion, began)
+    return list(newest.values())
+
+
+def _list_run_results(run: ci.WorkflowRun, jobs: list[ci.WorkflowJob]) -> list[CiResult]:
+    """List the result of ``run``, and separately those of its ``jobs`` that are ecos's Action."""
+    began = _to_instant_or_zero(run.run_started_at or run.updated_at)
+    own_results = [
+        CiResult(job.name, job.conclusion, began) for job in jobs if ci.is_own_check(job.name)
+    ]
+    # A job that needs the Action's job is skipped when that fails, so the code may be untested.
+    may_be_untested = run.conclusion != ci.SUCCESS and any(
+        job.conclusion == ci.SKIPPED for job in jobs
+    )
+    conclusion = None if may_be_untested else ci.conclude_without_own_jobs(jobs)
+    return [CiResult(run.name or "", conclusion or run.conclusion, began), *own_results]
 
 
 def _to_instant_or_zero(time: datetime | None) -> Instant:

@@ -1,6 +1,7 @@
 """A merge request merges the commits that a person saw, in order, and stops at a pull request that has changed."""
 
 from dataclasses import replace
+from datetime import UTC, datetime
 
 import pytest
 
@@ -8,7 +9,9 @@ from bot.api.operation import CallerRight, Tool
 from bot.config.policy import compute_policy_hash
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
+from bot.features.merging.ci_results import _list_run_results
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.github import ci
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
@@ -108,6 +111,16 @@ def test_failed_ecos_configuration_check_blocks_a_merge_but_a_stale_dependency_c
 ):
     desk, ref = MergeHarness(), parse_issue_name(FIRST)
     desk.act(acts.SetStatus("anna", ref.repo, f"ecos / {name}", "failure", ref.number))
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == [stage]
+
+
+@pytest.mark.parametrize(
+    ("job", "stage"), [("ecos / dependencies", "merged"), ("tests", "checks-failed")]
+)
+def test_failed_workflow_of_another_name_stops_a_merge_unless_its_job_is_the_action(job, stage):
+    desk, ref = MergeHarness(), parse_issue_name(FIRST)
+    desk.act(acts.EndWorkflow("anna", ref.repo, "gate", "failure", ref.number, job=job))
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == [stage]
 
@@ -259,3 +272,24 @@ def test_merge_page_merges_only_the_commits_it_displayed():
     assert "Cancel the merge" in anna.html(page)
     anna.post(page, do="cancel")
     assert desk.list_stages() == ["merged", "merged", "cancelled"]
+
+
+@pytest.mark.parametrize(
+    ("tests_end", "run_end"),
+    [("success", "success"), ("failure", "failure"), ("skipped", "failure")],
+)
+def test_workflow_whose_action_failed_passes_only_if_its_other_job_passed(tests_end, run_end):
+    run = ci.WorkflowRun(
+        id=1,
+        workflow_id=1,
+        run_number=1,
+        head_sha="a",
+        updated_at=datetime(2026, 1, 1, tzinfo=UTC),
+        conclusion="failure",
+    )
+    jobs = [
+        ci.WorkflowJob(id=1, name="ecos / dependencies", conclusion="failure"),
+        ci.WorkflowJob(id=2, name="tests", conclusion=tests_end),
+    ]
+
+    assert [result.end for result in _list_run_results(run, jobs)] == [run_end, "failure"]
