@@ -100,7 +100,7 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
         validate_http_url("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")
     path = resolve_story_path(story)
     try:
-        parsed = read_story(path)
+        parsed = read_story(path, needs_acts=False)
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
             runner.run(_serve_sandbox(parsed, options))
     except UserMistake as mistake:

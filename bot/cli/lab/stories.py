@@ -28,10 +28,10 @@ def resolve_story_path(story: str) -> Path:
     return built_in if "/" not in story and built_in.exists() else Path(story)
 
 
-def read_story(path: Path) -> Story:
+def read_story(path: Path, *, needs_acts: bool = True) -> Story:
     """Load the story at ``path`` and print its warnings. Raises Misconfigured if it is unreadable or invalid."""
     try:
-        story = load_story(path)
+        story = load_story(path, needs_acts=needs_acts)
     except OSError as error:
         raise Misconfigured(f"--story: {path} cannot be read: {error.strerror}") from error
     for warning in story.doubts:

@@ -279,3 +279,27 @@ def test_every_keyword_of_a_story_can_be_played(observer: GitHubObserver | None)
     said = (f"pull_request_review_comment.{action}" for action in ("created", "edited", "deleted"))
     assert {*said} <= set(told)
     assert {"issue_comment.pinned", "issue_comment.unpinned"} <= set(told)
+
+
+ONLY_ACCOUNTS = """name: nora
+ecosystem:
+  app: ecos
+  owners: {nora: {kind: user}}
+  repositories: {nora/shop: {visibility: private}}
+"""
+
+
+def test_story_needs_no_users_and_needs_acts_only_if_it_is_played() -> None:
+    story = parse_story(ONLY_ACCOUNTS, "nora.yml", needs_acts=False)
+
+    assert (story.ecosystem.users, story.acts) == ((), ())
+    assert world_from(story, None).store.user_named("nora")
+    with pytest.raises(Misconfigured, match="at least one act"):
+        parse_story(f"{ONLY_ACCOUNTS}acts: []\nexpect: []", "nora.yml")
+
+
+def test_owner_who_is_also_listed_as_a_user_is_reported_with_the_line_to_remove() -> None:
+    text = SMALL.replace("    tom: {}", "    Elsewhere: {}")
+
+    with pytest.raises(Misconfigured, match=r"line 10: .*Elsewhere.*remove it from `users`"):
+        parse_story(text, "small.yml")

@@ -84,16 +84,29 @@ class Ecosystem:
 
 def read_ecosystem(one: Table) -> Ecosystem:
     """Raises Misconfigured naming file and line."""
-    one.allow(("app", "owners", "users", "repositories"), ())
+    one.allow(("app", "owners", "repositories"), ("users",))
     owners = tuple(_owner(login, table) for login, table in one.named("owners"))
     if not owners:
         raise one["owners"].build_mistake("is empty: name one, to whom the App belongs")
+    _check_logins_differ(one)
     return Ecosystem(
         one.text("app"),
         owners,
         tuple(_user(login, table) for login, table in one.named("users")),
         tuple(_repository(name, table) for name, table in one.named("repositories")),
     )
+
+
+def _check_logins_differ(ecosystem: Table) -> None:
+    """Raise Misconfigured, with the line, if two owners or users have the same login."""
+    key_by_login: dict[str, str] = {}
+    for key in ("owners", "users"):
+        for login, account in ecosystem.named(key):
+            if earlier_key := key_by_login.get(login.casefold()):
+                raise account.entry.build_mistake(
+                    f"is already listed under `{earlier_key}`: remove it from `{key}`"
+                )
+            key_by_login[login.casefold()] = key
 
 
 def _owner(login: str, one: Table) -> SeedOwner:

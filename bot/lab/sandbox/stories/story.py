@@ -180,20 +180,26 @@ NATIVE = ("sub-issue", "blocked-by")
 MOST_BYTES = 25_000_000
 
 
-def load_story(path: Path) -> Story:
+def load_story(path: Path, *, needs_acts: bool = True) -> Story:
     """Reads and checks a file. Raises OSError, and Misconfigured naming file and line."""
     try:
-        return parse_story(read_text(path, MOST_BYTES), path.name)
+        return parse_story(read_text(path, MOST_BYTES), path.name, needs_acts=needs_acts)
     except NotTextError as error:
         raise Misconfigured(f"{path.name}: {error}") from None
 
 
-def parse_story(text: str, source: str) -> Story:
-    """Checks the text of a story. Raises Misconfigured naming ``source`` and line."""
+def parse_story(text: str, source: str, *, needs_acts: bool = True) -> Story:
+    """Checks the text of a story. Raises Misconfigured naming ``source`` and line.
+
+    Without ``needs_acts``, the story will not be played, so it may leave out its acts and expectations.
+    """
     top = table_of(parse_document(text, source, is_prose=True))
-    top.allow(("name", "ecosystem", "acts", "expect"), ("policy",))
+    if needs_acts:
+        top.allow(("name", "ecosystem", "acts", "expect"), ("policy",))
+    else:
+        top.allow(("name", "ecosystem"), ("acts", "expect", "policy"))
     acts = tuple(act for one in top.tables("acts") for act in _acts(one))
-    if not acts:
+    if needs_acts and not acts:
         raise top["acts"].build_mistake("a story needs at least one act")
     for before, after in pairwise(acts):
         if after.at < before.at:
@@ -202,7 +208,8 @@ def parse_story(text: str, source: str) -> Story:
     _check_labels(source, acts, expect)
     ecosystem, policy = read_ecosystem(top.table("ecosystem")), top.rows.get("policy")
     doubts = tuple(_lost_numbers(top.entry.node, source))
-    return Story(top.text("name"), acts[0].at, ecosystem, acts, expect, policy, doubts)
+    starts = acts[0].at if acts else Instant(0)
+    return Story(top.text("name"), starts, ecosystem, acts, expect, policy, doubts)
 
 
 def _acts(one: Table) -> Iterator[StoryAct]:
