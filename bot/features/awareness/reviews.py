@@ -3,8 +3,10 @@
 from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
+from bot.features.runs.joint_progress import find_advancing_joint_plans
 from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     is_agent_pull,
@@ -31,6 +33,7 @@ def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork) -> list
     """
     state = work.state
     pulls = {item for item in items if _is_awaiting_review(item, work)}
+    pulls -= _find_growing_pulls(pulls, work)
     if len(pulls) < 2:
         return [*pulls]
     planned = work.collect_with_awaited(filter(work.audience.is_open, work.masters))
@@ -76,6 +79,26 @@ def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
         return False
     has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
     return not has_change_request and work.model.get_status(pull) is not Status.ON_HOLD
+
+
+def _find_growing_pulls(pulls: Iterable[IssueId], work: OpenWork) -> set[IssueId]:
+    """Return those of ``pulls`` that belong to a joint run which a further issue can join without a person.
+
+    A pull request with a request to merge is left out, since its review is over.
+    """
+    state = work.state
+    members = JOINT_RUN_MEMBERS.of(state)
+    if not members:
+        return set()
+    advancing_plans = find_advancing_joint_plans(work.model)
+    growing = set()
+    for pull in pulls:
+        # ecos may read a new pull request before its runner reports which issue has joined it.
+        issues = (*list_pull_members(pull, state), *work.model.get_neighbours(pull).closes)
+        plans = {members[issue].plan for issue in issues if issue in members}
+        if plans & advancing_plans and not find_merge_request(pull, state):
+            growing.add(pull)
+    return growing
 
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:

@@ -1,0 +1,39 @@
+"""Finds the joint runs that go on without a person, so that it is too early to review their pull requests."""
+
+from bot.features.claims.barriers import find_policy_barrier
+from bot.features.runs.joint_rules import find_joint_wait_reason
+from bot.state.feature_tables.attempts import is_claimed_by_runner
+from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.vocabulary import IssueId
+from bot.work.joint import (
+    can_begin_in_joint_run,
+    list_unmerged_prerequisites,
+    map_issues_to_joint_plans,
+)
+from bot.work.status import WorkModel
+
+
+def find_advancing_joint_plans(work: WorkModel) -> set[IssueId]:
+    """Return the plans in whose joint run an issue that ``work`` sees is running, or can begin without a person."""
+    state = work.state
+    running = {
+        member.plan
+        for issue, member in JOINT_RUN_MEMBERS.of(state).items()
+        if member.pull is None and work.sees(issue.repo) and is_claimed_by_runner(issue, state)
+    }
+    return running | {
+        plan
+        for issue, plan in map_issues_to_joint_plans(work).items()
+        if work.sees(issue.repo) and _can_begin_without_person(issue, plan, work)
+    }
+
+
+def _can_begin_without_person(issue: IssueId, plan: IssueId, work: WorkModel) -> bool:
+    state = work.state
+    if find_taken_reason(issue, state) or find_policy_barrier(issue, state):
+        return False
+    if not can_begin_in_joint_run(issue, plan, work):
+        return False
+    prerequisites = list_unmerged_prerequisites(issue, work)
+    return find_joint_wait_reason(issue, plan, prerequisites, state) is None

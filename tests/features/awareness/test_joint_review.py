@@ -1,0 +1,59 @@
+"""The pull requests of a joint run wait for a review only when no further issue can join without a person."""
+
+from bot.features.awareness.needs import Wait, list_needs
+from bot.lab.sandbox import acts
+from tests.features.awareness.needs_harness import view
+from tests.features.runs.joint_harness import API, WEB, JointHarness
+
+
+def list_reviews(harness):
+    harness.settle()
+    return [entry.item for entry in list_needs(view(harness)) if entry.rule is Wait.REVIEW]
+
+
+def test_review_is_asked_for_only_after_the_last_issue_has_joined():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    unrelated = set(list_reviews(harness))
+
+    first = harness.join(harness.job())
+    assert set(list_reviews(harness)) == unrelated, "the second issue can begin"
+    job = harness.job()
+    assert set(list_reviews(harness)) == unrelated, "the second issue is running"
+    second = harness.join(job)
+
+    assert set(list_reviews(harness)) - unrelated == {harness.id(first), harness.id(second)}
+
+
+def test_review_is_not_asked_for_before_the_runner_has_reported_its_pull_request():
+    harness = JointHarness()
+    harness.add(API, harness.issue)
+    harness.settle()
+
+    pull = harness.join(harness.job(), reports=False)
+
+    assert harness.id(pull) not in list_reviews(harness)
+
+
+def test_review_is_asked_for_if_the_remaining_issues_wait_for_a_person():
+    harness = JointHarness()
+    second = harness.add(API, harness.issue)
+    harness.add(WEB, second)
+    harness.settle()
+    pull = harness.id(harness.join(harness.job()))
+    assert pull not in list_reviews(harness)
+
+    harness.does(acts.Assign, "anna", second, "anna")
+
+    assert pull in list_reviews(harness)
+
+
+def test_sub_plan_whose_parts_have_all_joined_does_not_delay_the_review():
+    harness = JointHarness()
+    sub_plan = harness.add(WEB)
+    harness.open("anna", WEB, "A part of a part", f"Part of gerivdb/{sub_plan}")
+    harness.settle()
+
+    pulls = {harness.id(harness.join(harness.job())) for _ in range(2)}
+
+    assert pulls <= set(list_reviews(harness))
