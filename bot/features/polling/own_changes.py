@@ -1,9 +1,33 @@
 """Lists the changes on GitHub that ecos knows of before a poll shows them. This module is pure."""
 
+import re
+
+from bot.github.port import Call
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.model import State
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, RepoName
+
+_REPOSITORY_PATH = re.compile(r"/repos/(?P<owner>[^/]+)/(?P<name>[^/]+)/(?P<rest>.+)")
+
+
+def find_repository_of_item_change(call: Call) -> RepoName | None:
+    """Return the repository in which ``call`` files, closes or merges an item, or ``None`` for any other call.
+
+    Comments and other edits do not count, or a roll-up would keep its repository active.
+    """
+    path = _REPOSITORY_PATH.fullmatch(call.path)
+    if path is None:
+        return None
+    match call.method, path["rest"].split("/"), call.body:
+        case (
+            ("POST", ["issues"], _)
+            | ("PATCH", ["issues", _], {"state": "closed"})
+            | ("PUT", ["pulls", _, "merge"], _)
+        ):
+            return RepoName(path["owner"], path["name"])
+        case _:
+            return None
 
 
 def list_own_changes(state: State) -> set[tuple[IssueId, str]]:

@@ -15,7 +15,7 @@ from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.features.polling import comparing, schedule
 from bot.features.polling.ci_results import CiResultPoll
-from bot.features.polling.own_changes import list_own_changes
+from bot.features.polling.own_changes import find_repository_of_item_change, list_own_changes
 from bot.features.polling.repository import POLL_CAUSE_PREFIX, RepositoryPoll
 from bot.features.polling.urgency import rank_repositories
 from bot.features.polling.webhooks import build_push_webhook
@@ -177,6 +177,7 @@ class Poller(FeatureWorker):
         )
         if not pace.is_beside_webhooks:
             context.contact.is_paused = lambda: not self._may_send_requests()
+            context.contact.on_write = self._activate_written_repository
             context.watch_state(lambda _: context.active_since, self._relist_signal)
             context.scheduler.start(self._run_ci_poll_loop())
             context.scheduler.start(self._poll_after_own_changes())
@@ -483,6 +484,22 @@ class Poller(FeatureWorker):
             if get_sort_key(repo)[0] + interval <= context.now + gap:
                 self._repositories[repo].compared[comparison_name] = context.now
                 await self._try_job(repo, partial(compare, repo))
+
+    def _activate_written_repository(self, write: Call) -> None:
+        """Count a repository as changed now, if ecos has just filed, closed or merged an item there with ``write``.
+
+        The repository becomes active, as its next slow poll would make it. So the change is found even if
+        GitHub's list shows it late, and the limits on active repositories and on requests still hold.
+        """
+        name = find_repository_of_item_change(write)
+        if name is None:
+            return
+        for repo, served in self._repositories.items():
+            repository = self._context.state.repositories.get(repo)
+            if repository is not None and repository.snapshot.name == name:
+                served.poll.changed_at = max(served.poll.changed_at, self._context.now)
+                if served.turns.items != self._pace.active:
+                    self._reschedule_polls()
 
     async def _poll_after_own_changes(self) -> None:
         """Have a repository read at once when a runner has pushed to it, or ecos has merged in it."""

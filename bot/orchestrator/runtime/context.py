@@ -17,7 +17,7 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.notices import ApiWarningTracker
 from bot.github.pacer import Pacer
-from bot.github.port import Call, NoAnswer, NoToken, Outcome
+from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.log.errors import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.port import Fence
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
@@ -419,6 +419,8 @@ class WorkerContext:
         self.notices.observe_outcome(call, outcome)
         if isinstance(outcome, NoToken):
             self.on_token_refused(outcome.installation)
+        if call.is_write and isinstance(outcome, GitHubAnswer) and 200 <= outcome.status < 300:
+            self.contact.on_write(call)
         return outcome
 
     async def read_texts(self, request: TextRequest) -> ParsedTexts:

@@ -7,7 +7,7 @@ webhooks, each worker warns and retries by itself.
 from collections import deque
 from collections.abc import Callable, Mapping
 
-from bot.github.port import TOKEN_REFUSED_PHRASE
+from bot.github.port import TOKEN_REFUSED_PHRASE, Call
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.vocabulary import Instant, RepoId
 
@@ -33,6 +33,8 @@ class GitHubContact:
         """Returns when each repository was last read. The poller sets this callback."""
         self.request_check: Callable[[], None] = lambda: None
         """Makes the poller ask GitHub soon. The poller sets this callback."""
+        self.on_write: Callable[[Call], None] = lambda _: None
+        """Tells the poller of a write that GitHub has accepted. The poller sets this callback."""
         self.is_paused: Callable[[], bool] = lambda: False
         """Returns whether the poller has had no answer for a long time. The poller sets this callback."""
         self._warn = warn

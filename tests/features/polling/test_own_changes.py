@@ -1,12 +1,22 @@
-"""A pull request that a runner pushed or that ecos merged is read without waiting for the repository's next poll."""
+"""What a runner pushed, and what ecos filed, closed or merged, is read without waiting for the next slow poll."""
+
+import pytest
 
 from bot.features.merging.arguments import RequestMerge
+from bot.features.polling.own_changes import find_repository_of_item_change
 from bot.features.polling.schedule import PollSchedule
 from bot.features.runs import arguments as runs
+from bot.github.port import Call
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.record.clients import AgentAttemptEnding
-from bot.vocabulary import HOUR, Instant
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.payload import Received
+from bot.vocabulary import DAY, HOUR, Instant, RepoName
 from tests.features.merging.desk import FIRST, MergeHarness
+from tests.features.polling.harness import PollingHarness
 from tests.features.runs.run_harness import start_polling
+from tests.features.split.changed_plans_harness import LAST, PLAN
+from tests.features.split.split_harness import HERE
 
 
 def postpone_turns(harness, monkeypatch):
@@ -40,3 +50,35 @@ def test_pull_request_merged_by_ecos_is_fetched_before_the_next_poll(monkeypatch
     desk.settle()
     assert desk.list_merged() == [FIRST]
     assert not desk.state.items[desk.id(FIRST)].is_open_pull
+
+
+def test_issue_filed_in_a_quiet_repository_is_known_within_seconds():
+    laptop = PollingHarness("anna", polling=PollingSettings(quiet=HOUR))
+    laptop.sleep(2 * DAY)
+    laptop.rewrite("anna", HERE, PLAN)
+    laptop.catch_up()
+
+    for words in (("split", HERE), ("approve",)):
+        laptop.propose(Received(TerminalCommandSubmitted("anna", words)), f"terminal:{laptop.now}")
+        laptop.wait(20_000)
+
+    assert laptop.id(LAST) in laptop.world.store.issues
+    assert laptop.id(LAST) in laptop.state.items
+
+
+@pytest.mark.parametrize(
+    ("method", "path", "body", "counts"),
+    [
+        ("POST", "issues", {"title": "New"}, True),
+        ("PATCH", "issues/7", {"state": "closed"}, True),
+        ("PUT", "pulls/7/merge", {"sha": "abc"}, True),
+        ("GET", "issues", None, False),
+        ("PATCH", "issues/7", {"body": "A ticked box"}, False),
+        ("POST", "issues/7/comments", {"body": "A roll-up"}, False),
+        ("PATCH", "issues/comments/7", {"body": "A roll-up"}, False),
+    ],
+)
+def test_only_filing_closing_and_merging_make_a_repository_active(method, path, body, counts):
+    call = Call(None, method, f"/repos/noor/core/{path}", body=body)
+
+    assert find_repository_of_item_change(call) == (RepoName("noor", "core") if counts else None)
