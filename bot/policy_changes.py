@@ -46,10 +46,11 @@ class PolicyFileWatcher:
         loosened = [*describe_loosened_guards(self.replica.state.policy, policy)]
         await self.replica.adopt_policy(policy)
         self.was_refused = False
+        effects = "; ".join(loosened) or "the change is in force"
         # A warning, since `ecos up` shows nothing less.
-        log.warning("the changed policy is in force", file=str(self.file))
-        for doubt in (*loosened, *find_policy_warnings(policy)):
-            log.warning("ECOS_ECOSYSTEM", doubt=doubt)
+        log.warning("The policy has changed, and %s.", effects)
+        for doubt in find_policy_warnings(policy):
+            log.warning("Check %s: %s.", self.file, doubt)
 
 
 def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
@@ -65,6 +66,6 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
     if any(group not in before.share_code for group in after.share_code):
         yield "`share_code` has a new or changed group: its repositories may now show each other's code"
     if after.merge and not before.merge:
-        yield "`merge` is on now: ecos merges pull requests when somebody with write rights asks"
+        yield "merging is on now: ecos merges pull requests when somebody with write rights asks"
     if after.trust_same_readers and not before.trust_same_readers:
         yield "`trust_same_readers` is on now: private repositories may show each other's items"

@@ -49,6 +49,16 @@ async def test_bot_reloads_changed_policy_and_keeps_last_valid_policy_if_file_br
                 await wait_until(lambda: "`trust_same_readers` is on now" in str(lines))
             assert "`agent_rules` has no `label` any more" in str(lines)
 
+            with capture_logs() as lines:
+                file.write_text(f"{GOOD}trust_same_readers: true\nmerge: true\n")
+                await wait_until(lambda: "ecos merges" in str(lines))
+            sentence = (
+                "The policy has changed, and merging is on now: "
+                "ecos merges pull requests when somebody with write rights asks."
+            )
+            warnings = [line for line in lines if line["log_level"] == "warning"]
+            assert warnings == [{"event": sentence, "log_level": "warning"}]
+
 
 async def test_file_watcher_reports_change_only_after_file_stops_changing(tmp_path):
     file = tmp_path / "file"
