@@ -293,6 +293,7 @@ def _render_next_steps(outcome: InitOutcome, exported: Mapping[str, str]) -> Ite
     yield f"Wrote {outcome.file}. Nothing is on GitHub yet."
     yield from (f"At the next start, {warning}." for warning in outcome.warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
-    yield f"Start ecos {where}: `{format_program_invocation()} {START_ARGUMENTS}`"
+    yield f"Start ecos {where}: `{format_program_invocation()} up`"
+    yield f"To start only the bot, with no agent or dashboard: `{format_program_invocation()} {START_ARGUMENTS}`"
     if not outcome.answers.adopted:
         yield f"To adopt it later, run `{format_program_invocation()} adopt` while it runs."
