@@ -128,3 +128,17 @@ def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
     harness.does(acts.AddLabel, "anna", harness.issue, "skill:rust")
     assert [starts(skills=skills) for skills in (("rust",), ())] == [True, False]
     assert not starts("ada", skills=("rust",)), "only the operator's files add to the roster"
+
+
+def test_dry_run_says_when_an_issue_starts_only_because_it_was_named():
+    harness = RunHarness(2, policy=STRICT)
+    unlabelled, labelled = harness.issues
+    harness.does(acts.AddLabel, "anna", labelled, LABEL)
+    assert preview(harness, issue=unlabelled).message == (
+        f"gerivdb/{unlabelled} would start only because you named it. "
+        f"A runner that waits for work takes it only with the label {LABEL}."
+    )
+    assert preview(harness, issue=labelled).message == ""
+
+    harness.ask(runs.Request(unlabelled))
+    assert preview(harness, issue=unlabelled).message == "", "any runner takes a requested issue"

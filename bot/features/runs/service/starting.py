@@ -10,6 +10,7 @@ from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
 from bot.errors import Outage, UserMistake
+from bot.features.claims.barriers import AgentBarrier, find_policy_barrier
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.rules import find_status_refusal
 from bot.features.claims.tools.backlog import RankedBacklog
@@ -535,7 +536,21 @@ class AttemptStarter:
                 job = _add_attempt_to_job(caller, state, prepared_job, booking)
                 digest = hash_stored_issue_text(caller, item)
                 jobs += [replace_struct(job, token=0, text_digest=digest)] if job else []
-        return types.DryRunResult(tuple(jobs))
+        message = _explain_missing_label(caller, params) if jobs else ""
+        return types.DryRunResult(tuple(jobs), message)
+
+
+def _explain_missing_label(caller: Caller, params: types.Next) -> str:
+    """Return a note if the issue of a dry run starts only because it was named, or else an empty string."""
+    if not params.issue:
+        return ""
+    issue = caller.resolve_item(params.issue)
+    if find_policy_barrier(issue, caller.state, caller.holder.agent) is not AgentBarrier.NO_LABEL:
+        return ""
+    return (
+        f"{caller.format_item_name(issue)} would start only because you named it. "
+        f"A runner that waits for work takes it only with the label {caller.state.policy.agent_rules.label}."
+    )
 
 
 async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId | None:
