@@ -23,7 +23,6 @@ from bot.cli.output.formatting import (
     show_json,
     show_result,
     strip_punctuation,
-    truncate_to_minute,
     wants_json,
 )
 from bot.cli.output.markdown import show_markdown, show_table
@@ -101,9 +100,7 @@ def status_command(environment: Mapping[str, str]) -> None:
 
 def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
-    until = f" until {truncate_to_minute(row.paused_until)}" if row.paused_until else ""
-    cause = "" if row.paused == "paused" else f" ({row.paused})"
-    state = f"paused{until}{cause}" if row.paused else f"{row.running} running"
+    state = "paused" if row.paused else f"{row.running} running"
     limits = (
         f"{name.replace('_', '-')} {value:g}"
         for name, value in to_plain(row.limits).items()
@@ -111,6 +108,8 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     )
     cost = f", ${row.dollars:.2f}" if row.dollars else ""
     yield f"{row.name}: {state}"
+    if row.paused and row.paused_until:
+        yield f"  {runs.explain_automatic_pause(row.name, row.paused, row.paused_until)}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
     if row.reached_daily_limit:

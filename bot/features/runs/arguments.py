@@ -36,6 +36,16 @@ HOLD_REASON_TEXTS = {
     "stopped": "a person stopped it",
 }
 """The wording of each reason for which an agent run waits for a person."""
+_PAUSE_MESSAGES: dict[str, str] = {
+    AgentAttemptEnding.AGENT_FAILED: (
+        "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
+    ),
+    AgentAttemptEnding.SIGN_IN: (
+        "{name} is not signed in, or its key was refused. `ecos run check {name}` shows the error."
+    ),
+    AgentAttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
+    AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
+}
 
 ProfileName = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
@@ -447,3 +457,13 @@ class Set(Arguments, frozen=True):
     limits: ProfileLimits = ProfileLimits()
     unset: tuple[LimitName, ...] = ()
     paused: bool | None = None
+
+
+def explain_automatic_pause(name: str, cause: str, until: str) -> str:
+    """Return the sentences that say why ecos has paused the profile ``name``, and how to end the pause.
+
+    ``until`` is a timestamp. ``cause`` may be one that only a newer bot knows.
+    """
+    template = _PAUSE_MESSAGES.get(cause, "{name} is paused ({cause}).")
+    explanation = template.format(name=name, cause=cause)
+    return f"{explanation} The next try is at {until[:19]}Z; `ecos run resume {name}` tries now."

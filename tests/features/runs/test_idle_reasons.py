@@ -2,6 +2,7 @@
 
 from bot.cli.agents.run_control import _render_profile
 from bot.features.runs import arguments as runs
+from bot.record.clients import AgentAttemptEnding
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
 
@@ -40,3 +41,14 @@ def test_reported_time_of_reading_follows_the_polls_of_an_active_repository():
     contact.get_poll_times = lambda: dict.fromkeys(harness.state.repositories, last_poll)
     contact._answered_at = last_poll - MINUTE // 2  # The repositories are listed once a minute.
     assert harness.replica.build_polling_report()["read_until"] == last_poll
+
+
+def test_status_explains_a_pause_in_the_words_of_the_dry_run():
+    harness = RunHarness(2)
+    for _ in harness.issues:
+        harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED)
+    (profile,) = harness.listing().profiles
+    state, explanation, *_ = _render_profile(profile)
+    assert state == f"{PROFILE}: paused"
+    assert explanation == f"  {harness.next().message}"
+    assert f"{profile.paused_until[:19]}Z; `ecos run resume {PROFILE}`" in explanation

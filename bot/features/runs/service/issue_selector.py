@@ -68,16 +68,6 @@ SKIP_REASON_TEXTS = {
     StartObstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
 }
 """For each reason to skip an issue, the words that follow the number of such issues in a message."""
-_PAUSE_MESSAGES = {
-    AgentAttemptEnding.AGENT_FAILED: (
-        "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
-    ),
-    AgentAttemptEnding.SIGN_IN: (
-        "{name} is not signed in, or its key was refused. `ecos run check {name}` shows the error."
-    ),
-    AgentAttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
-    AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
-}
 
 
 class IssueSelector:
@@ -360,8 +350,7 @@ def _explain_obstacle(obstacle: StartObstacle, budget: ProfileBudget, retry_time
     if obstacle is not StartObstacle.PAUSED:
         pause = None
     if pause and pause.cause and pause.until:
-        cause = _PAUSE_MESSAGES[pause.cause].format(name=name)
-        return f"{cause} The next try is at {format_timestamp(pause.until)[:19]}Z; `ecos run resume {name}` tries now."
+        return types.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
     if pause and budget.account.pause != pause:
         return f"{name} has the capacity 0 in the roster: see `ecos team`."
     if pause:
