@@ -1,8 +1,12 @@
 """What a person can find out about why no agent starts."""
 
+from types import SimpleNamespace
+
 from bot.cli.agents.run_control import _render_profile
 from bot.features.runs import arguments as runs
+from bot.features.runs.service.issue_selector import _name_visible_issues
 from bot.record.clients import AgentAttemptEnding
+from bot.vocabulary import IssueId
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
 
@@ -52,3 +56,10 @@ def test_status_explains_a_pause_in_the_words_of_the_dry_run():
     assert state == f"{PROFILE}: paused"
     assert explanation == f"  {harness.next().message}"
     assert f"{profile.paused_until[:19]}Z; `ecos run resume {PROFILE}`" in explanation
+
+
+def test_dry_run_names_no_issue_of_a_repository_that_the_caller_does_not_see():
+    hidden, visible = IssueId(1, 7), IssueId(2, 8)
+    caller = SimpleNamespace(sees={visible.repo}, format_item_name=lambda item: f"#{item.number}")
+    assert _name_visible_issues([hidden, visible], caller) == "#8 and 1 more"
+    assert _name_visible_issues([hidden], caller) == ""

@@ -142,3 +142,16 @@ def test_dry_run_says_when_an_issue_starts_only_because_it_was_named():
 
     harness.ask(runs.Request(unlabelled))
     assert preview(harness, issue=unlabelled).message == "", "any runner takes a requested issue"
+
+
+def test_dry_run_names_three_issues_for_each_reason():
+    harness = RunHarness(4, policy=STRICT)
+    later = harness.part(repo="FLUENCE", body=f"Depends on gerivdb/{harness.issue}")
+    harness.settle()
+    names = ", ".join(f"gerivdb/{issue}" for issue in harness.issues[:3])
+    unlabelled = f"4 without the label {LABEL} ({names} and 1 more)"
+    assert (
+        preview(harness, plan=harness.plan).message
+        == f"Nothing can start: {unlabelled}, 1 blocked (gerivdb/{later})."
+    )
+    assert preview(harness, issue=later).message == "Nothing can start: 1 blocked."

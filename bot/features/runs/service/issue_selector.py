@@ -1,7 +1,7 @@
 """Selects the issue that a runner's slot works on next, or explains why there is none."""
 
-from collections import Counter
-from collections.abc import Collection, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from functools import cache, cached_property
 
 from bot.api.caller import Caller
@@ -41,9 +41,11 @@ from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.ranking import ItemFilter
-from bot.work.reasons import Status
+from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.status import WorkModel
 
+_MAX_NAMED_ISSUES = 3
+"""The most issues that a dry run names for each reason."""
 SKIP_REASON_TEXTS = {
     "unvouched": "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
     "no-label": "without the label {label}",
@@ -90,6 +92,7 @@ class IssueSelector:
         self._runner = params.runner
         self._backlog = backlog
         self._state = caller.state
+        self._should_name_issues = is_preview and not params.issue
         self._can_join = params.can_join or is_preview
         self._running_issues = {booking.item for booking in list_running_bookings(self._state)}
         self._find_cached_repository_obstacle = cache(self._find_repository_obstacle)
@@ -282,37 +285,36 @@ class IssueSelector:
             *(rank.item for rank in sorted_items.ready),
             *self._startable_blocked_issues,
         )
-        reasons = Counter(
-            SKIP_REASON_TEXTS.get(self._find_reason_to_report(item)) for item in items
-        )
+        reasons = defaultdict[str, list[IssueId]](list)
+        for item in items:
+            if text := SKIP_REASON_TEXTS.get(self._find_reason_to_report(item)):
+                reasons[text].append(item)
         if any(self.find_skip_reason(item) is StartObstacle.PAUSED for item in items):
             return StartObstacle.PAUSED.value, _explain_obstacle(
                 StartObstacle.PAUSED, self.budget, ""
             )
-        on_hold = sorted_items.list_with_status(Status.ON_HOLD)
-        stopped_count = sum(
-            find_intervention_reason(item, self._state) is InterventionReason.STOPPED
-            for item in on_hold
-        )
-        reasons += Counter({SKIP_REASON_TEXTS["stopped"]: stopped_count})
-        counts = sorted_items.count_by_status() | {"on_hold": len(on_hold) - stopped_count}
-        counts["blocked"] -= len(self._startable_blocked_issues)
+        on_hold = []
+        for item in sorted_items.list_with_status(Status.ON_HOLD):
+            if find_intervention_reason(item, self._state) is InterventionReason.STOPPED:
+                reasons[SKIP_REASON_TEXTS["stopped"]].append(item)
+            else:
+                on_hold.append(item)
+        reasons["in progress or in review"] = sorted_items.list_with_status(*TAKEN_STATUSES)
+        reasons["blocked"] = [
+            item
+            for item in sorted_items.list_with_status(Status.BLOCKED)
+            if item not in self._startable_blocked_issues
+        ]
+        reasons["on hold"] = on_hold
         placeholders = {
             "label": self._state.policy.agent_rules.label,
             "profile": self.budget.profile,
         }
         placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
         parts = [
-            f"{count} {text.format_map(placeholders)}" for text, count in reasons.items() if text
-        ]
-        parts += [
-            f"{counts[key]} {words}"
-            for key, words in (
-                ("taken", "in progress or in review"),
-                ("blocked", "blocked"),
-                ("on_hold", "on hold"),
-            )
-            if counts.get(key)
+            self._describe_issues(issues, text, placeholders)
+            for text, issues in reasons.items()
+            if issues
         ]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if self.issue:
@@ -325,6 +327,28 @@ class IssueSelector:
         )
         reason = StartObstacle.BACKOFF.value if has_backoff else "nothing-ready"
         return reason, f"Nothing can start: {', '.join(parts) or fallback_text}."
+
+    def _describe_issues(
+        self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str]
+    ) -> str:
+        """Return the number of ``issues`` and their reason ``text``. A dry run also names the first of them.
+
+        A runner prints its message only once, so names in that message would soon be out of date.
+        """
+        names = _name_visible_issues(issues, self._caller) if self._should_name_issues else ""
+        if not names:
+            return f"{len(issues)} {text.format_map(placeholders)}"
+        reason, _, advice = text.partition(" (")
+        ending = f"; {advice.format_map(placeholders)}" if advice else ")"
+        return f"{len(issues)} {reason.format_map(placeholders)} ({names}{ending}"
+
+
+def _name_visible_issues(issues: Sequence[IssueId], caller: Caller) -> str:
+    """Return the names of the first ``issues`` that ``caller`` may see, with the number of the others."""
+    named_issues = [issue for issue in issues if issue.repo in caller.sees][:_MAX_NAMED_ISSUES]
+    names = ", ".join(map(caller.format_item_name, named_issues))
+    other_count = len(issues) - len(named_issues)
+    return f"{names} and {other_count} more" if names and other_count else names
 
 
 def _count_closed_pulls(budget: ProfileBudget) -> int:
