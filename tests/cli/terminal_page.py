@@ -41,7 +41,7 @@ def render_terminal_page() -> str:
 
 def iter_command_contexts(entry: Entry) -> Iterator[click.Context]:
     """Yield the context of the command of ``entry``, and then that of each of its subcommands."""
-    root = click.Context(ecos, info_name="ecos")
+    root = click.Context(ecos, info_name="ecos", **ecos.context_settings)
     command = ecos.get_command(root, entry.name)
     assert command is not None
     context = click.Context(command, root, entry.name)

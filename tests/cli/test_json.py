@@ -45,7 +45,9 @@ def without_json(context: click.Context) -> Iterator[str]:
 
 
 def test_every_command_has_json_option_unless_listed_as_exception() -> None:
-    lacking = {*without_json(click.Context(main.ecos, info_name="ecos"))}
+    lacking = {
+        *without_json(click.Context(main.ecos, info_name="ecos", **main.ecos.context_settings))
+    }
 
     assert lacking == WITHOUT_JSON.keys()
 

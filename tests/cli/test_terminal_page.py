@@ -59,7 +59,7 @@ def test_example_parses(example, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for file in ("ecosystem.yml", "executor.yml", "opened.json", "cards.md"):
         (tmp_path / file).touch()
-    root = click.Context(ecos)
+    root = click.Context(ecos, **ecos.context_settings)
 
     with parse_with_click(ecos.get_command(root, name), name, words, root) as context:
         assert context.args == []

@@ -329,7 +329,7 @@ class IssueSelector:
         return reason, f"Nothing can start: {', '.join(parts) or fallback_text}."
 
     def _describe_issues(
-        self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str]
+        self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str | None]
     ) -> str:
         """Return the number of ``issues`` and their reason ``text``. A dry run also names the first of them.
 
