@@ -476,7 +476,7 @@ def test_name_probing_detects_a_planted_leak_of_a_repository_name(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(
-        viewers, "filter_visible_state", lambda state, sees, _: filter_visible_state(state, sees)
+        viewers, "filter_visible_state", lambda state, sees, *_: filter_visible_state(state, sees)
     )
     world = World(0, 6)
     world.round()
