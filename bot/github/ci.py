@@ -137,6 +137,11 @@ def is_own_check(name: str) -> bool:
     return name.partition(" / ")[0] == "ecos"
 
 
+def is_own_job(name: str) -> bool:
+    """Return whether a job in somebody's workflow is that of ecos's Action. A job called ``ecos`` may be their test."""
+    return name == "ecos / dependencies"
+
+
 def conclude_without_own_jobs(jobs: Sequence[WorkflowJob]) -> str | None:
     """Return the conclusion that a workflow run with ``jobs`` has if the jobs of ecos's Action do not count.
 
@@ -144,7 +149,7 @@ def conclude_without_own_jobs(jobs: Sequence[WorkflowJob]) -> str | None:
     another job passed, and ``skipped`` if no other job ran. It is ``None`` if the run's own conclusion holds,
     because no job is ecos's, or because another job failed or was cancelled.
     """
-    conclusions = [job.conclusion or "" for job in jobs if not is_own_check(job.name)]
+    conclusions = [job.conclusion or "" for job in jobs if not is_own_job(job.name)]
     if len(conclusions) == len(jobs):
         return None
     if CANCELLED in conclusions or any(map(IS_FAILURE_BY_CONCLUSION.get, conclusions)):

@@ -75,8 +75,9 @@ class WorkModel(DependencyGraph):
     ) -> None:
         super().__init__(state, sees)
         self._now = now
+        self.now = now or state.recorded_at
         self._would_see = would_see
-        self.today = (now or state.recorded_at) // DAY
+        self.today = self.now // DAY
         self._explained_statuses: dict[IssueId, ExplainedStatus] = {}
         self._has_joined_cache: dict[tuple[IssueId, IssueId], bool] = {}
         self._hold_labels_by_repo: dict[RepoId, Mapping[str, str]] = {}

@@ -128,7 +128,7 @@ async def _examine_jobs(
     if any(job.run_attempt > run.attempt for job in jobs):
         return None
     conclusion = ci.conclude_without_own_jobs(jobs)
-    jobs = [job for job in jobs if not ci.is_own_check(job.name)]
+    jobs = [job for job in jobs if not ci.is_own_job(job.name)]
     failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
     if cancelled:
@@ -143,7 +143,11 @@ async def _examine_jobs(
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
     failed_jobs = failed_jobs or cancelled_jobs
     if conclusion is not None:
-        return replace(run, failed=False, name=None) if conclusion == ci.SUCCESS else None
+        # A job that needs the Action's job is skipped when that fails, so the code may be untested.
+        may_be_untested = any(job.conclusion == ci.SKIPPED for job in jobs)
+        if may_be_untested or conclusion != ci.SUCCESS:
+            return None
+        return replace(run, failed=False, name=None)
     failed_steps = {
         ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps
     }

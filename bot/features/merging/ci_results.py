@@ -52,7 +52,7 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository) -> CiResults:
     statuses = await remote.fetch_list(ci.build_statuses_endpoint(commit))
     # Each job is also a check run, so most commits need no request for jobs.
     may_have_own_job = checks is None or any(
-        check.app and check.app.is_actions and ci.is_own_check(check.name) for check in checks
+        check.app and check.app.is_actions and ci.is_own_job(check.name) for check in checks
     )
     results: list[CiResult] = []
     for run in _list_newest_runs(runs or []):
@@ -113,7 +113,7 @@ def _list_run_results(run: ci.WorkflowRun, jobs: list[ci.WorkflowJob]) -> list[C
     """List the result of ``run``, and separately those of its ``jobs`` that are ecos's Action."""
     began = _to_instant_or_zero(run.run_started_at or run.updated_at)
     own_results = [
-        CiResult(job.name, job.conclusion, began) for job in jobs if ci.is_own_check(job.name)
+        CiResult(job.name, job.conclusion, began) for job in jobs if ci.is_own_job(job.name)
     ]
     # A job that needs the Action's job is skipped when that fails, so the code may be untested.
     may_be_untested = run.conclusion != ci.SUCCESS and any(

@@ -164,7 +164,7 @@ async def _fetch_failed_jobs(
             cancelled=job.conclusion == ci.CANCELLED and not cancelled_jobs_count_as_failed,
         )
         for job in jobs
-        if not ci.is_own_check(job.name)
+        if not ci.is_own_job(job.name)
     ]
 
 

@@ -1,8 +1,10 @@
 """The pull requests of a joint run wait for a review only when no further issue can join without a person."""
 
 from bot.features.awareness.needs import Wait, list_needs
+from bot.features.runs.joint_progress import MAX_IDLE_TIME
 from bot.lab.sandbox import acts
 from tests.features.awareness.needs_harness import view
+from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 
 
@@ -44,6 +46,19 @@ def test_review_is_asked_for_if_the_remaining_issues_wait_for_a_person():
     assert pull not in list_reviews(harness)
 
     harness.does(acts.Assign, "anna", second, "anna")
+
+    assert pull in list_reviews(harness)
+
+
+def test_review_is_asked_for_if_no_runner_begins_the_remaining_issue():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    pull = harness.id(harness.join(harness.job()))
+    assert pull not in list_reviews(harness)
+
+    harness.wait(MAX_IDLE_TIME + MINUTE)
+    harness.open("anna", WEB, "Something else", "")
 
     assert pull in list_reviews(harness)
 

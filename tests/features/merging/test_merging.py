@@ -293,3 +293,13 @@ def test_workflow_whose_action_failed_passes_only_if_its_other_job_passed(tests_
     ]
 
     assert [result.end for result in _list_run_results(run, jobs)] == [run_end, "failure"]
+
+
+@pytest.mark.parametrize("name", ["ecos", "ecos / test"])
+def test_failed_job_that_is_only_named_like_ecos_keeps_its_workflow_failed(name):
+    jobs = [
+        ci.WorkflowJob(id=1, name=name, conclusion="failure"),
+        ci.WorkflowJob(id=2, name="lint", conclusion="success"),
+    ]
+
+    assert ci.conclude_without_own_jobs(jobs) is None
