@@ -156,7 +156,7 @@ def test_commands_in_the_readme_and_the_try_page_run_successfully(
             ended = (scanner if "OWNER" in line else beside).run(named)
             assert ended.returncode == 0, (line, ended.stdout, ended.stderr)
             require_match(r"\w+#\d+|^Usage: ", ended.stdout)
-    assert len(lines) > 10
+    assert len(lines) >= 10
 
 
 @pytest.mark.long

@@ -45,8 +45,10 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
     key, brief, plan, shown = read_views()
     assert key != first_key
     assert "s\u2019est arrêtée" in brief
+    assert "stopped" in brief
+    assert "stopped" in plan
+    assert "not merged" in shown
     for view in (brief, plan, shown):
-        assert "stopped" in view
         assert "has a failed check" in view
     assert "Merge in this order" in shown
 
