@@ -39,7 +39,11 @@ EDITS = (
         f"RULES_VERSION = {RULES_VERSION}\n",
         f"RULES_VERSION = {RULES_VERSION + 1}\n",
     ),
-    ("CHANGELOG.md", "## Unreleased\n", "## Unreleased\n\n- `/ecos wave` greets an item.\n"),
+    (
+        "CHANGELOG.md",
+        "### What you gain\n",
+        "### What you gain\n\n- `/ecos wave` greets an item.\n",
+    ),
 )
 """All that a person edits outside of the folder."""
 SCENARIOS = {
