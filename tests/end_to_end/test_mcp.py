@@ -204,7 +204,6 @@ async def test_stdio_mcp_server_offers_a_restricted_tool_set_inside_an_agent_run
     assert names == {"ask", "block", "claim", "context", "discovered", "note"}
 
 
-@pytest.mark.long
 async def test_stdio_mcp_server_survives_bot_restarts_and_requires_a_token(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         async with run_bot_in_sandbox(life) as replica:

@@ -143,7 +143,6 @@ async def test_conflict_on_the_plan_branch_goes_back_to_the_agent_and_uses_no_at
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
 
-@pytest.mark.long
 async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(
     machine, monkeypatch
 ):
