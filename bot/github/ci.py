@@ -142,6 +142,11 @@ def is_own_job(name: str) -> bool:
     return name == "ecos / dependencies"
 
 
+def may_be_untested(jobs: Sequence[WorkflowJob]) -> bool:
+    """Return whether a failed run skipped a job. GitHub skips a test that needs the Action's job when that fails."""
+    return any(job.conclusion == SKIPPED for job in jobs)
+
+
 def conclude_without_own_jobs(jobs: Sequence[WorkflowJob]) -> str | None:
     """Return the conclusion that a workflow run with ``jobs`` has if the jobs of ecos's Action do not count.
 

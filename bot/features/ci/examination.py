@@ -143,9 +143,7 @@ async def _examine_jobs(
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
     failed_jobs = failed_jobs or cancelled_jobs
     if conclusion is not None:
-        # A job that needs the Action's job is skipped when that fails, so the code may be untested.
-        may_be_untested = any(job.conclusion == ci.SKIPPED for job in jobs)
-        if may_be_untested or conclusion != ci.SUCCESS:
+        if ci.may_be_untested(jobs) or conclusion != ci.SUCCESS:
             return None
         return replace(run, failed=False, name=None)
     failed_steps = {

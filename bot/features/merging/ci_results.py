@@ -115,10 +115,7 @@ def _list_run_results(run: ci.WorkflowRun, jobs: list[ci.WorkflowJob]) -> list[C
     own_results = [
         CiResult(job.name, job.conclusion, began) for job in jobs if ci.is_own_job(job.name)
     ]
-    # A job that needs the Action's job is skipped when that fails, so the code may be untested.
-    may_be_untested = run.conclusion != ci.SUCCESS and any(
-        job.conclusion == ci.SKIPPED for job in jobs
-    )
+    may_be_untested = run.conclusion != ci.SUCCESS and ci.may_be_untested(jobs)
     conclusion = None if may_be_untested else ci.conclude_without_own_jobs(jobs)
     return [CiResult(run.name or "", conclusion or run.conclusion, began), *own_results]
 
