@@ -201,7 +201,7 @@ def _check_webhook_config(answer: GitHubAnswer) -> Iterator[DoctorFinding]:
             f"{content_type}: choose application/json in the App's settings",
         )
     if not str(url).startswith("https:"):
-        yield report_skipped("webhook, certificate", "the address has none")
+        yield report_skipped("webhook, certificate", "the webhook's address does not use HTTPS")
     elif str(hook.get("insecure_ssl")) == "0":
         yield report_ok("webhook, certificate", "GitHub checks it")
     else:

@@ -54,7 +54,8 @@ APP_VARIABLES = (
 )
 """The variables that belong to one App. If the environment sets one, it overrides the new settings file."""
 _RULESET_ADVICE = (
-    "To hold back pull requests, require ecos's check in a ruleset (docs/reference/checks.md). "
+    "To hold back pull requests, run `ecos adopt`, set `checks: gate` in ecosystem.yml, and require ecos's check "
+    "in a ruleset (docs/github-app.md). "
     "On GitHub's free plan, private repositories cannot require checks"
 )
 _MANIFEST_CODE = re.compile(r"[\w-]{8,100}")
