@@ -111,7 +111,10 @@ WORK_METRICS = (
         "worked",
     ),
     _define_duration_metric(
-        "worked", "time for which issues were held, until done or in review", "worked", sum
+        "worked",
+        "time for which issues were held, until done or in review; an expired claim until its last sign of life",
+        "worked",
+        sum,
     ),
     PerformanceMetric(
         "unblocked",

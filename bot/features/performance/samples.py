@@ -5,6 +5,7 @@ All times are taken from the log entries.
 
 from collections import defaultdict
 from collections.abc import Iterable
+from dataclasses import dataclass
 from itertools import chain
 
 from bot.features.claims.facts import ClaimEnded, End
@@ -30,7 +31,7 @@ from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, TerminalCommandSubmitted
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.claims import TERMINAL_HOLDER
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER
 from bot.state.fold.evolve import is_decision_current
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId, UserId
@@ -45,6 +46,16 @@ Sample = tuple[str, str, int]
 
 Where each issue is counted only once, the value identifies the issue.
 """
+
+
+@dataclass(slots=True)
+class _WorkPeriod:
+    """A period in which ``worker`` held an issue whose status did not change."""
+
+    worker: str
+    status: Status
+    start: Instant
+    end: Instant
 
 
 class SampleCollector:
@@ -63,6 +74,7 @@ class SampleCollector:
         self._slot_tracker = SlotTracker(self._status_tracker, since)
         self._inbounds: dict[str, Inbound] = {}
         self._status_changed_at: dict[IssueId, Instant] = {}
+        self._work_periods = defaultdict[IssueId, list[_WorkPeriod]](list)
         self._finishers: dict[IssueId, tuple[str, ...]] = {}
         self._refused_workers = defaultdict[IssueId, set[str]](set)
         self._drafts: dict[DraftId, tuple[IssueId, str]] = {}
@@ -73,7 +85,8 @@ class SampleCollector:
         for committed in entries:
             self._read_entry(committed)
         for item, status in self._status_tracker.status.items():
-            self._record_time_worked(item, status)
+            self._end_work_periods(item, status)
+        self._add_time_worked()
         for item, profile, measurement, value in self._slot_tracker.finish_measurements():
             self.samples_by_item[item].append((profile, measurement, value))
 
@@ -127,7 +140,7 @@ class SampleCollector:
         )
 
     def _record_status_change(self, item: IssueId, before: Status, after: Status) -> None:
-        self._record_time_worked(item, before)
+        self._end_work_periods(item, before)
         for worker in sorted({*after.holders} - {*before.holders}):
             self._refused_workers.pop(item, None)
             self._add_sample(
@@ -152,14 +165,33 @@ class SampleCollector:
                 self._add_sample(item, worker, "rework")
         self._status_changed_at[item] = self._now
 
-    def _record_time_worked(self, item: IssueId, status: Status) -> None:
-        """Add samples for the time that the holders of ``item`` have spent in ``status`` since it last changed."""
+    def _end_work_periods(self, item: IssueId, status: Status) -> None:
+        """Record the period that the holders of ``item`` have spent in ``status`` since it last changed."""
+        if self._now < self.since:
+            return
         for worker in status.holders:
-            spent_ms = (
-                self._now - max(self._status_changed_at[item], self.since) if status.working else 0
-            )
-            self._add_sample(item, worker, "worked", spent_ms)
-            self._add_sample(item, worker, "unblocked", 0 if status.blocked else spent_ms)
+            start = max(self._status_changed_at[item], self.since)
+            self._work_periods[item].append(_WorkPeriod(worker, status, start, self._now))
+
+    def _leave_out_silence(self, item: IssueId) -> None:
+        """End the work on the expiring claim of ``item`` at its holder's last sign of life."""
+        claim = CLAIMS.of(self.state).get(item)
+        if claim is None:
+            return
+        self._end_work_periods(item, self._status_tracker.status.get(item, NO_WORK_STATUS))
+        self._status_changed_at[item] = self._now
+        for period in self._work_periods[item]:
+            if period.worker == str(claim.holder):
+                period.end = min(period.end, claim.seen)
+
+    def _add_time_worked(self) -> None:
+        """Add the samples for all periods of work. Call this at the end of the log, since an expiry shortens them."""
+        for item, periods in self._work_periods.items():
+            for period in periods:
+                spent_ms = max(0, period.end - period.start) if period.status.working else 0
+                unblocked_ms = 0 if period.status.blocked else spent_ms
+                self._add_sample(item, period.worker, "worked", spent_ms)
+                self._add_sample(item, period.worker, "unblocked", unblocked_ms)
 
     def _record_decision(self, decided: Decided, inbound: Inbound) -> None:
         """Add the samples for the facts of a decision, and for the claims that it refused since the issue was taken."""
@@ -185,6 +217,8 @@ class SampleCollector:
             case ClaimEnded(item, End.EXPIRED | End.UNMERGED as end):
                 for worker in self._status_tracker.status.get(item, NO_WORK_STATUS).holders:
                     self._add_sample(item, worker, "lapsed" if end is End.EXPIRED else "rework")
+                if end is End.EXPIRED:
+                    self._leave_out_silence(item)
             case AttemptBegun(item, plan=plan, skills=skills):
                 self._slot_tracker.set_attempt_scope(item, (plan, skills))
             case drafts.DraftAsked(draft_id, item, _, by):

@@ -41,7 +41,7 @@ def story() -> Story:
 
     for body in ("Part of #29", "Part of #29\n\nDepends on #32", "Of no plan"):
         harness.open("tom", "WAZAA", "Work", body)
-    at(10).call("ada", Claim(A, "20m"))  # expires at 30
+    at(10).call("ada", Claim(A, "20m"))  # silent, and expires at 30
     for who in ("bob", "bob", "ada"):
         assert not harness.call(who, Claim(A))["ok"]
     at(15).says("anna", A, "/ecos claim")
@@ -80,13 +80,13 @@ def test_performance_report_matches_hand_computed_metrics_per_worker_team_and_to
 
     assert {name: approximate_metrics(metrics) for name, metrics in found.workers.items()} == {
         # claims, finished, wait, max-wait, lapsed, avoided, rework, worked, unblocked
-        "ada": [1, 1, (10 + 2) / 2, 10, 1, 0, 1, 20 + 18, 1],
+        "ada": [1, 1, (10 + 2) / 2, 10, 1, 0, 1, 18, 1],
         "bob": [1, 0, 4, 4, 0, 2, 1, 10, 1],
         "@tom": [1, 1, None, None, 0, 0, 0, 60, 10 / 60],
         "@anna": [1, 0, 88, 88, 0, 1, 0, 12, 1],
     }
-    assert approximate_metrics(found.teams[plan]) == [2, 2, 4, 10, 1, 3, 2, 108, 58 / 108]
-    assert approximate_metrics(found.total) == [3, 2, (4 + 10) / 2, 88, 1, 3, 2, 120, 70 / 120]
+    assert approximate_metrics(found.teams[plan]) == [2, 2, 4, 10, 1, 3, 2, 88, 38 / 88]
+    assert approximate_metrics(found.total) == [3, 2, (4 + 10) / 2, 88, 1, 3, 2, 100, 50 / 100]
     assert found.members == {plan: ["@tom", "ada", "bob"]}
     assert build_report(harness, issue=PLAN).total == found.teams[plan]
 
@@ -100,6 +100,19 @@ def test_report_start_time_truncates_time_worked_but_not_waiting_time(story: Sto
         0,
         *[None] * 8,
     ]
+
+
+def test_time_worked_on_an_expired_claim_ends_with_the_last_sign_of_life() -> None:
+    harness = AgentHarness()
+    start = harness.now
+    token = harness.call("ada", Claim(CHORE))["token"]
+    harness.wait(10 * MINUTE).call("ada", Claim(CHORE, token=token))
+    harness.wait(10 * MINUTE).says("anna", CHORE, "Depends on #30")
+    harness.wait(60 * MINUTE)
+
+    total = build_report(harness).total
+    assert (total["lapsed"], round(total["worked"] / MINUTE), total["unblocked"]) == (1, 10, 1)
+    assert build_report(harness, start + 15 * MINUTE).total["worked"] == 0
 
 
 def test_repeatedly_refused_claim_is_logged_only_once() -> None:
