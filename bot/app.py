@@ -343,9 +343,7 @@ class Bot:
             calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
-        self.staffing = StaffingService(
-            WorkerRoster(calls, access, self.claims.list_released_issues), self.planner
-        )
+        self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = [
             calls,

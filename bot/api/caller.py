@@ -23,6 +23,7 @@ from bot.state.feature_tables.claims import (
     Claim,
     ClaimHolder,
     find_taken_reason,
+    list_agent_claims,
 )
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -205,18 +206,6 @@ class Caller(TextTrustChecker):
         name = f"agent {agent.name}" + (f" for {owner}" if owner else "")
         roles = await self.access.fetch_agent_roles(self.grant, [repo])
         return Provenance(user.id if user else NO_USER_ID, name, roles.get(repo, Permission.NONE))
-
-
-def list_agent_claims(
-    agent: str, state: State, instance: str | None = None
-) -> dict[IssueId, Claim]:
-    """Return the claims of one ``instance`` of ``agent``, or of all its instances if ``instance`` is None."""
-    agent_claims = sorted(
-        pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent
-    )
-    return {
-        item: claim for item, claim in agent_claims if instance in (None, claim.holder.instance)
-    }
 
 
 async def build_caller(grant: ApiTokenGrant, access: RepositoryAccess, ports: Ports) -> Caller:

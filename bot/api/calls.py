@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 
-from bot.api.caller import build_caller, list_agent_claims
+from bot.api.caller import build_caller
 from bot.api.masking import mask_incoming
 from bot.api.operation import CallerRight, HandlerParts, Operation, Params, Result
 from bot.errors import Outage, UserMistake
@@ -19,7 +19,7 @@ from bot.record.message import Message
 from bot.record.payload import Done, Failed, Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
 from bot.replica import Replica
-from bot.state.feature_tables.claims import Claim
+from bot.state.feature_tables.claims import Claim, list_agent_claims
 from bot.system.tasks import wait_for
 from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId

@@ -22,6 +22,11 @@ def make_item_key(item: IssueId) -> str:
     return f"item:{item.repo}/{item.number}"
 
 
+def make_new_claims_key(agent: str) -> str:
+    """Return the key that each new claim of ``agent`` changes, so that its claims are decided one after another."""
+    return f"new-claims:{agent}"
+
+
 @lru_cache(maxsize=1024)
 def parse_item_key(key: str) -> IssueId | None:
     """Return the item that an ``item:`` key names, or None for a key of another kind."""

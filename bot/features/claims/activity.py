@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from bot.features.claims.capacity import list_capacity_keys
 from bot.features.claims.facts import (
     ClaimEnded,
     ClaimRenewed,
@@ -11,7 +12,7 @@ from bot.features.claims.facts import (
     MarksObserved,
     has_lapses,
 )
-from bot.features.claims.inbounds import ClaimDue, WorkCalled
+from bot.features.claims.inbounds import ClaimDue, WorkCalled, WorkCallVerb
 from bot.features.claims.teams.offers import StaffingChanged
 from bot.frozen import replace
 from bot.github import reader
@@ -29,6 +30,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
 from bot.state.events import get_item_state
+from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.claims import (
     CLAIMS,
     ClaimStage,
@@ -224,6 +226,8 @@ def _update_marks(
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Yield the state keys that a decision about claims reads, besides that of the inbound's own item."""
+    if agent := _find_agent_that_may_claim(inbound, state):
+        yield from list_capacity_keys(agent, state)
     match inbound:
         case CommentWritten() | ItemWritten():
             if inbound.item.kind is ItemKind.PULL_REQUEST:
@@ -240,6 +244,18 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
                 yield make_item_key(inbound.pull)
         case _:
             pass
+
+
+def _find_agent_that_may_claim(inbound: Inbound, state: State) -> str | None:
+    """Return the name of the agent for which ``inbound`` may make a claim, by a call or by a command in a text."""
+    match inbound:
+        case WorkCalled(verb=WorkCallVerb.CLAIM):
+            return inbound.by.agent
+        case CommentWritten(source) | ItemWritten(source):
+            agent = find_agent_by_bot_login(source.sender.login, state)
+            return agent.name if agent else None
+        case _:
+            return None
 
 
 async def _fetch_marks_on_conflict(

@@ -11,7 +11,8 @@ from bot.commands.canonical import format_duration_argument, format_label_option
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.claims.barriers import AgentBarrier, BarrierChecker, WorkBarred
+from bot.features.claims.barriers import BarrierChecker, WorkBarred
+from bot.features.claims.capacity import list_claims_out_of_reach
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import (
@@ -24,6 +25,7 @@ from bot.features.claims.messages import (
 from bot.features.claims.rules import (
     MAX_CLAIM_DURATION,
     evaluate_work_call,
+    find_capacity_refusal,
     find_status_refusal,
     identify_wait_for_person,
     list_reasons_not_ready,
@@ -44,7 +46,11 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor, RepositorySnapshot
-from bot.state.feature_tables.agents import AgentConsent, find_agent_by_name
+from bot.state.feature_tables.agents import (
+    AgentConsent,
+    find_agent_by_name,
+    find_agent_repositories,
+)
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -243,21 +249,25 @@ def _handle_issue_command(
     )
     if refusal := find_status_refusal(call, work):
         return CommandAnswer(refusal)
-    if call.verb is WorkCallVerb.CLAIM and (barrier := _find_claim_barrier(call, situation)):
-        return CommandAnswer(WorkBarred(item, barrier, caller.agent))
+    if call.verb is WorkCallVerb.CLAIM and (barred := _find_agent_refusal(call, situation)):
+        return CommandAnswer(barred)
     is_unready = call.verb is WorkCallVerb.CLAIM and list_reasons_not_ready(item, work)
     return CommandAnswer(ClaimedEarly(item) if is_unready else None, outcome)
 
 
-def _find_claim_barrier(call: WorkCalled, situation: Situation) -> AgentBarrier | None:
-    """Return the barrier that keeps an agent's bot account from claiming the issue by a comment, if any.
-
-    A decision sees only the claims of its own item, so a capacity other than zero is not checked.
-    """
+def _find_agent_refusal(call: WorkCalled, situation: Situation) -> WorkBarred | None:
+    """Return the refusal if a barrier keeps an agent's bot account from claiming the issue by a comment."""
     state = situation.known.create_branch()
     state.app = situation.observed.app  # A slice of the state does not include the App.
-    barriers = BarrierChecker(call.by, state)
-    return AgentBarrier.PAUSED if barriers.capacity == 0 else barriers.find_barrier(call.item)
+    agent = find_agent_by_name(call.by.agent, state)
+    if agent is None:
+        return None
+    repositories = find_agent_repositories(agent, state)
+    call = replace(call, out_of_reach=list_claims_out_of_reach(agent.name, repositories, state))
+    if barred := find_capacity_refusal(call, state):
+        return barred
+    barrier = BarrierChecker(call.by, state).find_barrier(call.item)
+    return WorkBarred(call.item, barrier, agent.name) if barrier else None
 
 
 def _list_read_keys(command: IssueCommand, thread: IssueId | None, state: State) -> Iterator[str]:
@@ -324,6 +334,7 @@ COMMAND_HANDLERS = (
         _list_read_keys,
         _list_other_repositories,
         subject=_build_issue_command_subject,
+        in_order=True,
     ),
     CommandHandler(
         Release,
@@ -331,6 +342,7 @@ COMMAND_HANDLERS = (
         _list_read_keys,
         _list_other_repositories,
         subject=_build_issue_command_subject,
+        in_order=True,
     ),
     CommandHandler(
         Done,
@@ -338,6 +350,7 @@ COMMAND_HANDLERS = (
         _list_read_keys,
         _list_other_repositories,
         subject=_build_issue_command_subject,
+        in_order=True,
     ),
     CommandHandler(Agent, _handle_agent_consent, subject=_build_agent_command_subject),
 )

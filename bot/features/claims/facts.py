@@ -2,6 +2,7 @@
 
 from enum import StrEnum
 
+from bot.features.claims.capacity import note_new_claim
 from bot.features.claims.hold_facts import settle_last_question
 from bot.features.claims.paths import CLAIMED_PATHS
 from bot.features.claims.teams.offers import OFFERS
@@ -14,6 +15,7 @@ from bot.state.feature_tables.approvals import APPROVALS, find_current_approval
 from bot.state.feature_tables.claims import (
     CLAIMS,
     EXPIRED_CLAIM_COUNTS,
+    GIVEN_BACK_BY,
     MARKS,
     TERMINAL_HOLDER,
     Claim,
@@ -192,8 +194,20 @@ def _fold_item_claimed(branch: State, fact: ItemClaimed, index: Index, now: Inst
     EXPIRED_CLAIMS.discard(branch, fact.item)
     OFFERS.drop(branch, fact.item, index)
     settle_last_question(branch, fact.item, index)
-    if not fact.holder.agent:
+    if fact.holder.agent:
+        _forget_giving_back(branch, fact.item, fact.holder.agent, index)
+        note_new_claim(branch, fact.holder.agent, index)
+    else:
         _set_assignment_ownership(branch, fact.item, fact.holder, True, index)
+
+
+def _forget_giving_back(branch: State, item: IssueId, agent: str, index: Index) -> None:
+    """Forget that ``agent`` gave ``item`` back, so that it can be offered to that agent again."""
+    others = tuple(name for name in GIVEN_BACK_BY.of(branch).get(item, ()) if name != agent)
+    if others:
+        GIVEN_BACK_BY.put(branch, item, others, index)
+    else:
+        GIVEN_BACK_BY.drop(branch, item, index)
 
 
 def _set_assignment_ownership(
@@ -246,20 +260,23 @@ def _fold_claim_ended(branch: State, fact: ClaimEnded, index: Index, now: Instan
         EXPIRED_CLAIM_COUNTS.put(
             branch, fact.item, EXPIRED_CLAIM_COUNTS.of(branch).get(fact.item, 0) + 1, index
         )
-    by_agent = claim is not None and claim.holder.agent and claim.holder != TERMINAL_HOLDER
-    if fact.given_back and by_agent and branch.policy.agent_rules.max_releases:
-        RELEASES.put(branch, fact.item, (*RELEASES.of(branch).get(fact.item, ()), now), index)
+    if fact.given_back and claim and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
+        agents = (*GIVEN_BACK_BY.of(branch).get(fact.item, ()), claim.holder.agent)
+        GIVEN_BACK_BY.put(branch, fact.item, agents, index)
+        if branch.policy.agent_rules.max_releases:
+            RELEASES.put(branch, fact.item, (*RELEASES.of(branch).get(fact.item, ()), now), index)
 
 
 def _fold_lapses_cleared(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
     EXPIRED_CLAIM_COUNTS.drop(branch, fact.item, index)
     RELEASES.drop(branch, fact.item, index)
+    GIVEN_BACK_BY.drop(branch, fact.item, index)
     EXPIRED_CLAIMS.discard(branch, fact.item)
 
 
 def has_lapses(item: IssueId, state: State) -> bool:
     """Return whether expired claims, or claims that agents gave back, are counted against ``item``."""
-    return item in EXPIRED_CLAIM_COUNTS.of(state) or item in RELEASES.of(state)
+    return any(item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, RELEASES, GIVEN_BACK_BY))
 
 
 def _fold_note_added(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:

@@ -22,7 +22,7 @@ from bot.features.claims.teams import offers
 from bot.features.claims.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
-from bot.state.feature_tables.claims import CLAIM_TABLES
+from bot.state.feature_tables.claims import CLAIM_TABLES, GIVEN_BACK_BY
 from bot.state.feature_tables.holds import HOLD_TABLES
 
 CLAIMING = Feature(
@@ -45,6 +45,7 @@ CLAIMING = Feature(
         filing.DISCOVERED_ISSUES,
         NOTES,
         EXPIRED_CLAIMS,
+        GIVEN_BACK_BY,
         paths.CLAIMED_PATHS,
         AGENTS,
         CONSENTS,

@@ -68,6 +68,8 @@ class WorkCalled(FeatureInbound):
     """Whether the issue is released because the work cannot go on yet."""
     posted: bool = False
     """Whether the note may be shown on GitHub."""
+    out_of_reach: tuple[IssueId, ...] = ()
+    """For a claim, the issues that the caller holds but may no longer work on. They use no capacity."""
 
 
 @kind("claim-refused")

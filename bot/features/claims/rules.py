@@ -6,6 +6,8 @@ log ends it. So a late call is refused only if somebody else could have taken ov
 
 from collections.abc import Iterator
 
+from bot.features.claims.barriers import WorkBarred
+from bot.features.claims.capacity import find_capacity_barrier
 from bot.features.claims.discoveries import filing
 from bot.features.claims.facts import (
     EXPIRED_CLAIMS,
@@ -84,6 +86,8 @@ def decide_work_call(inbound: Inbound, situation: Situation) -> Decision:
     )
     if isinstance(outcome, WorkRefused):
         return Decision((TerminalCommandAnswered((outcome,)),))
+    if barred := find_capacity_refusal(inbound, situation.known):
+        return Decision((TerminalCommandAnswered((barred,)),))
     actions = (
         (filing.build_file_issue_action(inbound),) if inbound.verb is WorkCallVerb.FILE else ()
     )
@@ -115,6 +119,19 @@ def evaluate_work_call(
             )
         return (NoteAdded(call.item, call.by, call.text), *outcome)
     return outcome
+
+
+def find_capacity_refusal(call: WorkCalled, state: State) -> WorkBarred | None:
+    """Return a refusal if ``call`` claims one more issue for an agent that has no room for it, else ``None``.
+
+    The claims of a runner do not come here, since its slots limit them.
+    """
+    claim = CLAIMS.of(state).get(call.item)
+    is_held_already = claim and claim.expires_at and claim.holder.is_same(call.by)
+    if call.verb is not WorkCallVerb.CLAIM or is_held_already:
+        return None
+    barrier = find_capacity_barrier(call.by, call.out_of_reach, state)
+    return WorkBarred(call.item, barrier, call.by.agent) if barrier else None
 
 
 def find_status_refusal(

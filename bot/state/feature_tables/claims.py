@@ -173,6 +173,11 @@ CLAIMS = FeatureTable("claims", IssueId, Claim, carried=prefer_new_item_row)
 MARKS = FeatureTable("marks", IssueId, StoredMarks, carried=_merge_marks_after_transfer)
 EXPIRED_CLAIM_COUNTS = FeatureTable("lapses", IssueId, int, carried=prefer_new_item_row)
 """For each issue, how many claims on it have expired."""
+GIVEN_BACK_BY = FeatureTable("given-back-by", IssueId, tuple[str, ...], carried=prefer_new_item_row)
+"""For each issue, the agents that gave it back, and to which it is therefore not offered again.
+
+An agent stays listed until it claims the issue, a person deals with the issue, or a new repair is requested.
+"""
 CLAIM_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, EXPIRED_CLAIM_COUNTS)
 """The tables that record who has taken an issue."""
 
@@ -218,6 +223,23 @@ def find_taken_reason(item: IssueId, state: State) -> TakenReason | None:
         if EXPIRED_CLAIM_COUNTS.of(state).get(item, 0) >= MAX_EXPIRED_CLAIMS
         else None
     )
+
+
+def list_agent_claims(
+    agent: str, state: State, instance: str | None = None
+) -> dict[IssueId, Claim]:
+    """Return the claims of one ``instance`` of ``agent``, or of all its instances if ``instance`` is None."""
+    agent_claims = sorted(
+        pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent
+    )
+    return {
+        item: claim for item, claim in agent_claims if instance in (None, claim.holder.instance)
+    }
+
+
+def find_issues_given_back(agent: str, state: State) -> set[IssueId]:
+    """Return the issues that ``agent`` gave back, which are not offered to it again."""
+    return {item for item, agents in GIVEN_BACK_BY.of(state).items() if agent in agents}
 
 
 def get_stored_marks(item: IssueId, state: State) -> StoredMarks:

@@ -79,9 +79,7 @@ class AgentServices:
             calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history)
         )
         self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup())
-        self.staffing = StaffingService(
-            WorkerRoster(calls, access, self.claims.list_released_issues), TeamPlanner()
-        )
+        self.staffing = StaffingService(WorkerRoster(calls, access), TeamPlanner())
         sessions = SessionTools(calls, self.sessions, ReplicaGroup())
         parts = HandlerParts([calls, self.claims, self.runs, self.staffing, sessions])
         self.runner = OperationRunner(

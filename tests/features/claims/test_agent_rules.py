@@ -1,5 +1,6 @@
 """``agent_rules``: what agents may take and read, with webhooks and with polling."""
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -21,7 +22,8 @@ from tests.features.claims.agent_rules_harness import (
     harness_with,
     wait_for_poll,
 )
-from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.group import GroupHarness
+from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.features.claims.news_harness import list_ready_event_causes
 from tests.replica.harness import build_test_policy, parse_issue_name
 
@@ -199,6 +201,33 @@ def test_roster_skills_and_capacity_limit_which_issues_an_agent_can_claim() -> N
     harness.staff(ProfileChange("ada", capacity="1"))
     both = [harness.begin("ada", tools.Claim(item)) for item in (CHORE, other)]
     assert {harness.result(task).get("reason") for task in both} == {None, "no-capacity"}
+
+
+def test_claims_by_comment_obey_the_capacity_of_an_agent_but_not_that_of_a_person() -> None:
+    harness = harness_with({"obey_roster": True})
+    items = [harness.open("anna", "WAZAA", title) for title in "ABC"]
+    harness.staff(ProfileChange("@tom", capacity="1"))
+    harness.says("renobot", items[0], f"/ecos claim\n/ecos claim {items[1]}")
+    harness.says("renobot", items[2], "/ecos claim")
+    assert [*map(harness.status, items)] == ["claimed reno", "free", "free"]
+    assert "holds as many issues as it may" in harness.list_reply_texts(items[2])[0]
+
+    for item in items[1:]:
+        harness.says("tom", item, "/ecos claim")
+    assert [*map(harness.status, items[1:])] == ["claimed @tom"] * 2
+
+
+def test_simultaneous_claims_at_several_members_do_not_exceed_the_capacity() -> None:
+    policy = replace(build_test_policy(agent_rules={"obey_roster": True}), agents=AGENTS)
+    harness = GroupHarness(policy)
+    items = [harness.open("anna", "WAZAA", title) for title in "ABC"]
+    harness.settle()
+    for member in harness.members:
+        member.lag = 0
+    calls = [harness.begin_at(index, "ada", tools.Claim(item)) for index, item in enumerate(items)]
+
+    reasons = [harness.result(call).get("reason", "claimed") for call in calls]
+    assert sorted(reasons) == ["claimed", "no-capacity", "no-capacity"]
 
 
 def test_without_agent_rules_an_agent_can_claim_and_finish_an_unapproved_issue() -> None:

@@ -299,6 +299,18 @@ def test_next_skips_an_issue_the_agent_released_and_master_issues_cannot_be_clai
     assert harness.call("ada", Claim("WAZAA#29"))["reason"] == "master"
 
 
+def test_next_skips_a_released_issue_after_a_restart_until_a_person_releases_it() -> None:
+    harness = AgentHarness()
+    first = harness.call("ada", Next())
+    harness.call("ada", Release(first["item"], first["token"]))
+    harness.die()
+    harness.settle()
+    assert harness.call("ada", Next())["item"] != first["item"]
+
+    harness.says("anna", first["item"], "/ecos release")
+    assert harness.call("ada", Next())["item"] == first["item"]
+
+
 def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: AgentHarness) -> None:
     harness.says("tom", CHORE, "/ecos claim")
     harness.does(acts.Assign, "tom", CHORE, "anna")

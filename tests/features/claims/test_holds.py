@@ -225,7 +225,7 @@ def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_l
     ] * limited
     harness.says("tom", CHORE, "/ecos release")
     assert CHORE in harness.ready()
-    assert harness.call("ada", Next(repository="WAZAA"))["ok"] is limited
+    assert harness.call("ada", Next(repository="WAZAA"))["ok"]
 
 
 def test_next_tool_tells_the_agent_that_its_question_was_answered() -> None:

@@ -5,8 +5,8 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import REPAIRS, RepairState
+from bot.state.feature_tables.claims import CLAIMS, GIVEN_BACK_BY, list_issues_closed_by
+from bot.state.feature_tables.repairs import REPAIRS, RepairState, get_repair_state
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -58,8 +58,21 @@ class RepairBegun(Fact):
 def _fold_repair_noted(branch: State, fact: RepairNoted, index: Index, now: Instant) -> None:
     if fact.repair is None:
         REPAIRS.drop(branch, fact.item, index)
-    else:
-        REPAIRS.put(branch, fact.item, fact.repair, index)
+        return
+    earlier_keys = {request.key for request in get_repair_state(fact.item, branch).requests}
+    REPAIRS.put(branch, fact.item, fact.repair, index)
+    if any(request.key not in earlier_keys for request in fact.repair.requests):
+        _offer_to_all_agents_again(branch, fact.item)
+
+
+def _offer_to_all_agents_again(branch: State, pull: IssueId) -> None:
+    """Forget which agents gave back the issues that ``pull`` closes.
+
+    Decisions read only whether an issue has a row. So the row stays, empty, and no decision is superseded.
+    """
+    for item in list_issues_closed_by(pull, branch):
+        if item in GIVEN_BACK_BY.of(branch):
+            GIVEN_BACK_BY.put(branch, item, (), None)
 
 
 def _fold_repair_begun(branch: State, fact: RepairBegun, index: Index, now: Instant) -> None:

@@ -4,7 +4,6 @@
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
 from bot.api.arguments import NameArguments
@@ -23,7 +22,8 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.policy import LOGIN_PATTERN, WorkerSkillProfile
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import PROFILES, build_roster
-from bot.vocabulary import IssueId, Permission
+from bot.state.feature_tables.claims import find_issues_given_back
+from bot.vocabulary import Permission
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,8 +32,6 @@ class WorkerRoster:
 
     calls: Calls
     access: RepositoryAccess
-    released: Callable[[str], Collection[IssueId]]
-    """Returns the issues that the agent with this name has given back."""
     _users: dict[str, Actor] = field(default_factory=dict)
 
     async def list_candidates(self) -> list[RosterCandidate]:
@@ -50,7 +48,8 @@ class WorkerRoster:
                 agent = await build_caller(
                     ApiTokenGrant(name, agent=True), self.access, self.calls.ports
                 )
-                return RosterCandidate(profile, agent.sees, agent.works, {*self.released(name)})
+                given_back = find_issues_given_back(name, self.access.state())
+                return RosterCandidate(profile, agent.sees, agent.works, given_back)
             user = await self._fetch_person(name[1:])
         except UserMistake as mistake:
             return RosterCandidate(profile, trouble=str(mistake))

@@ -4,8 +4,8 @@ Callers who see the same repositories share one cached board of issues.
 """
 
 import asyncio
-from collections import Counter, deque
-from collections.abc import Callable, Collection, Iterator
+from collections import Counter
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from heapq import nsmallest
 from itertools import chain
@@ -16,8 +16,6 @@ from bot.api.caller import Caller
 from bot.api.staleness import StalenessChecker
 from bot.bounded_cache import BoundedCache
 from bot.features.claims.barriers import AgentBarrier, BarrierChecker
-from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
-from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.teams.offers import OFFERS, find_offer_end_reason
 from bot.features.claims.texts import render_rank_reasons
 from bot.features.claims.tools import arguments as tools
@@ -30,11 +28,13 @@ from bot.features.claims.tools.screening import IssueScreener, summarise_barrier
 from bot.features.claims.tools.waiting_calls import WaitingCalls
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.runtime.freshness import FreshnessTracker
-from bot.record.payload import Decided, Payload
+from bot.record.payload import Payload
 from bot.record.policy import AgentRules
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, list_issues_closed_by
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    find_issues_given_back,
+)
 from bot.state.feature_tables.holds import find_newly_answered_issues
-from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import IssueId, RepoId
@@ -48,11 +48,6 @@ MAX_CACHED_BOARDS = 64
 """The maximum number of boards that are kept up to date."""
 MAX_PENDING_BOARD_CHANGES = 20_000
 """A cached board is dropped if more than this many items have changed since anybody used it."""
-MAX_REMEMBERED_RELEASES = 50
-"""How many of the issues that an agent gave back are remembered, so that they are not offered to it again.
-
-An issue is remembered until the agent claims it, a person deals with it, or ecos restarts.
-"""
 
 
 class RankedBacklog:
@@ -69,7 +64,6 @@ class RankedBacklog:
             freshness.listeners.append(self.waiting_calls.note_change)
         self.screening = IssueScreener()
         self._pending_claims = Counter[IssueId]()
-        self._released_by_agent: dict[str, deque[IssueId]] = {}
 
     def sort_items(
         self, caller: Caller, plan: IssueId | None, selection: ItemFilter
@@ -129,7 +123,7 @@ class RankedBacklog:
         """
         state = caller.state
         name = str(caller.holder)
-        released_items = {*self.list_released_issues(caller.holder.agent)}
+        released_items = find_issues_given_back(caller.holder.agent, state)
         offers = OFFERS.of(state)
         has_own_offers = any(offer.worker == name for offer in offers.values())
         best: tuple[int, RankedItem | None] = 2, None
@@ -186,12 +180,8 @@ class RankedBacklog:
         self._boards.put(caller.sees, board)
         return board
 
-    def list_released_issues(self, agent: str) -> Collection[IssueId]:
-        """Return the issues that ``agent`` has recently given back, which are not offered to it again."""
-        return self._released_by_agent.get(agent, ())
-
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
-        """Note which items a log entry may have changed, and which issues agents gave back.
+        """Note which items a log entry may have changed.
 
         This also covers the calls that another member of the group has received.
         """
@@ -201,30 +191,6 @@ class RankedBacklog:
                 board.touched_items.update(touched_items)
                 if len(board.touched_items) > MAX_PENDING_BOARD_CHANGES:
                     self._boards.pop(sees)
-        if not isinstance(payload, Decided):
-            return
-        for fact in payload.facts:
-            if isinstance(fact, ClaimEnded) and fact.given_back:
-                claim = CLAIMS.of(before).get(fact.item)
-                has_ended = fact.item not in CLAIMS.of(after)
-                if claim and has_ended and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
-                    items = self._released_by_agent.setdefault(
-                        claim.holder.agent, deque(maxlen=MAX_REMEMBERED_RELEASES)
-                    )
-                    items.append(fact.item)
-            elif isinstance(fact, LapsesCleared):
-                self._forget_release(fact.item, *self._released_by_agent)
-            elif isinstance(fact, RepairNoted) and _has_new_repair_request(fact, before):
-                for item in list_issues_closed_by(fact.item, after):
-                    self._forget_release(item, *self._released_by_agent)
-            elif isinstance(fact, ItemClaimed):
-                self._forget_release(fact.item, fact.holder.agent)
-
-    def _forget_release(self, item: IssueId, *agents: str) -> None:
-        """Forget that ``agents`` gave ``item`` back, so that it can be offered to them again."""
-        for agent in agents:
-            while item in self.list_released_issues(agent):
-                self._released_by_agent[agent].remove(item)
 
     @contextmanager
     def mark_claim_pending(self, item: IssueId) -> Iterator[None]:
@@ -241,11 +207,6 @@ class RankedBacklog:
             if not self._pending_claims[item]:
                 del self._pending_claims[item]
                 self.waiting_calls.wake()  # it may still be ready
-
-
-def _has_new_repair_request(fact: RepairNoted, before: State) -> bool:
-    earlier_keys = {request.key for request in get_repair_state(fact.item, before).requests}
-    return bool(fact.repair and {request.key for request in fact.repair.requests} - earlier_keys)
 
 
 async def list_ready_issues(

@@ -7,6 +7,7 @@ from hashlib import sha256
 from bot.api.caller import Caller
 from bot.api.calls import CLAIM_ENDED_TEXT, Calls
 from bot.errors import Outage, UserMistake
+from bot.features.claims.barriers import WorkBarred
 from bot.features.claims.discoveries.filing import DISCOVERED_ISSUES, PENDING_LINKS
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
@@ -44,6 +45,14 @@ class ClaimCalls:
         """
         cause, messages = await self._calls.submit_and_await_decision(call, *texts)
         return next((message for message in messages if isinstance(message, WorkRefused)), cause)
+
+    async def submit_claim(self, call: WorkCalled) -> str | WorkRefused | WorkBarred:
+        """Submit a claim as :meth:`submit` does. The decision may also find that the agent has no room for it."""
+        cause, messages = await self._calls.submit_and_await_decision(call)
+        refusals = (
+            message for message in messages if isinstance(message, WorkRefused | WorkBarred)
+        )
+        return next(refusals, cause)
 
     async def record_refusal(self, message: WorkRefused, by: ClaimHolder) -> None:
         """Log that an agent was refused an issue, once for each claim and agent.

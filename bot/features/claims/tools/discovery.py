@@ -1,10 +1,11 @@
 """Decides in which repository the tool ``discovered`` files its new issue, and how that issue is linked."""
 
-from bot.api.caller import Caller, list_agent_claims
+from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import DiscoveryPlacement, DiscoveryRelation
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.disclosure import reject_hidden_repository_names
+from bot.state.feature_tables.claims import list_agent_claims
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.endings import get_end_reason

@@ -8,11 +8,13 @@ from bot.api.arguments import Outcome
 from bot.api.caller import Caller, build_caller
 from bot.api.staleness import DEFAULT_WAIT_SECONDS, STALE_REASON
 from bot.errors import Outage, UserMistake
+from bot.features.claims.barriers import AgentBarrier
+from bot.features.claims.capacity import find_capacity_barrier, list_claims_out_of_reach
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import RankedBacklog, describe_ranked_issue, resolve_scope
 from bot.features.claims.tools.durations import parse_claim_duration
-from bot.features.claims.tools.screening import find_capacity_barrier, summarise_barriers
+from bot.features.claims.tools.screening import summarise_barriers
 from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.messaging.tokens import GrantIndex
 from bot.record.clients import ApiTokenGrant
@@ -110,7 +112,7 @@ class NextIssueTool:
         ``tried``.
         """
         plan, selection = search_scope
-        while not find_capacity_barrier(caller) and (
+        while not _find_callers_capacity_barrier(caller) and (
             best := self._backlog.find_best_issue(caller, plan, selection, tried.__contains__)
         ):
             tried.add(best.item)
@@ -127,7 +129,7 @@ class NextIssueTool:
     ) -> tools.NextOutcome:
         allowed, barriers = self._backlog.sort_and_screen_items(caller, plan, selection)
         counts = allowed.count_by_status()
-        if capacity_barrier := find_capacity_barrier(caller):
+        if capacity_barrier := _find_callers_capacity_barrier(caller):
             barriers |= {rank.item: capacity_barrier for rank in allowed.ready}
             counts["ready"] = 0
         find_barrier = self._backlog.screening.build_barrier_finder(caller)
@@ -156,3 +158,8 @@ class NextIssueTool:
             outcome["reason"], outcome["stale"] = STALE_REASON, staleness.message
             outcome["message"] = f"{staleness.message} Work there waits: call again, with `wait`."
         return outcome
+
+
+def _find_callers_capacity_barrier(caller: Caller) -> AgentBarrier | None:
+    out_of_reach = list_claims_out_of_reach(caller.holder.agent, caller.works, caller.state)
+    return find_capacity_barrier(caller.holder, out_of_reach, caller.state)

@@ -1,12 +1,13 @@
 """Finds the repairs of pull requests that a caller can take, and decides which pull requests count as its work."""
 
 from bot.api.arguments import Outcome
-from bot.api.caller import Caller, list_agent_claims
+from bot.api.caller import Caller
 from bot.features.claims.facts import EXPIRED_CLAIMS
 from bot.features.claims.repairs.rules import has_repair_priority, may_take_repair
 from bot.state.feature_tables.claims import (
     CLAIMS,
     get_stored_marks,
+    list_agent_claims,
     list_issues_closed_by,
     list_issues_closed_instead,
 )

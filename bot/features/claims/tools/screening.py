@@ -3,16 +3,17 @@
 import asyncio
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
-from contextlib import AbstractAsyncContextManager, nullcontext, suppress
+from contextlib import suppress
 
 from bot.api.arguments import Outcome, build_success
-from bot.api.caller import Caller, list_agent_claims
+from bot.api.caller import Caller
 from bot.errors import Outage
 from bot.features.claims.barriers import AgentBarrier, BarrierChecker, WorkBarred
+from bot.features.claims.inbounds import WorkCalled
+from bot.features.claims.rules import find_capacity_refusal
 from bot.features.claims.texts import render_barrier_refusal, render_skipped_issues
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.feature_tables.approvals import (
     DESCRIPTION_PLACEHOLDER_TIME,
     find_current_approval,
@@ -42,17 +43,6 @@ class IssueScreener:
     def __init__(self) -> None:
         self._rights_cache: dict[RepoId, tuple[Instant, PermissionCache]] = {}
         self._rights_locks = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
-        self._claim_locks = defaultdict[str, asyncio.Lock](asyncio.Lock)
-
-    def get_claim_lock(self, caller: Caller) -> AbstractAsyncContextManager[None]:
-        """Return the lock to hold while the caller claims an issue. It does nothing unless agents obey the roster.
-
-        With a capacity, the instances of an agent must claim one after another, so that each sees the others'
-        claims.
-        """
-        if caller.state.policy.agent_rules.obey_roster:
-            return self._claim_locks[caller.holder.agent]
-        return nullcontext()
 
     def build_barrier_finder(
         self, caller: Caller, runner_barriers: BarrierChecker | None = None
@@ -145,43 +135,20 @@ class IssueScreener:
             if rights.get_permission(author.id) is None:
                 rights.known[author.id] = await caller.access.fetch_role(author, repo)
 
-    async def find_claim_refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
-        """Return the answer that refuses the caller's claim of ``item``, or None if no barrier applies.
+    async def find_claim_refusal(self, caller: Caller, call: WorkCalled) -> Outcome | None:
+        """Return the answer that refuses the claim that ``call`` asks for, or None if no barrier applies.
 
         This checks the rights as they are now, not the cached ones.
         """
-        own_claim = caller.list_own_claims().get(item)
-        capacity_barrier = (
-            None if own_claim and own_claim.expires_at else find_capacity_barrier(caller)
-        )
-        barrier = capacity_barrier or BarrierChecker(caller.holder, caller.state).find_barrier(item)
-        if barrier is not None:
-            return _build_barrier_refusal(caller, item, barrier)
+        item = call.item
+        if barred := find_capacity_refusal(call, caller.state):
+            return build_barrier_refusal(caller, item, barred.barrier)
+        if barrier := BarrierChecker(caller.holder, caller.state).find_barrier(item):
+            return build_barrier_refusal(caller, item, barrier)
         if (refused := await refuse_if_unreadable(caller, item)) and item in caller.state.items:
             author = caller.state.items[item].author
             await self.cache_author_rights(caller, author, item.repo)
         return refused
-
-
-def find_capacity_barrier(caller: Caller) -> AgentBarrier | None:
-    """Return the barrier that applies if the caller has no capacity for another claim, or None.
-
-    Claims that are in review, or in a hidden repository, use no capacity. All instances of an agent share its
-    capacity, unless the agent has no profile.
-    """
-    capacity = BarrierChecker(caller.holder, caller.state).capacity
-    if capacity is None:
-        return None
-    agent = caller.holder.agent
-    state = caller.state
-    instance = None if agent in get_configured_profiles(state) else caller.holder.instance
-    claims = list_agent_claims(agent, state, instance).items()
-    if (
-        sum(bool(claim.expires_at) and item.repo in caller.works for item, claim in claims)
-        < capacity
-    ):
-        return None
-    return AgentBarrier.NO_CAPACITY if capacity else AgentBarrier.PAUSED
 
 
 async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
@@ -198,10 +165,11 @@ async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     if author.login and not author.bot:
         # This raises during an outage, so that the author is not mistaken for an outsider.
         await caller.access.fetch_role(author, item.repo)
-    return _build_barrier_refusal(caller, item, AgentBarrier.UNREADABLE)
+    return build_barrier_refusal(caller, item, AgentBarrier.UNREADABLE)
 
 
-def _build_barrier_refusal(caller: Caller, item: IssueId, barrier: AgentBarrier) -> Outcome:
+def build_barrier_refusal(caller: Caller, item: IssueId, barrier: AgentBarrier) -> Outcome:
+    """Return the answer that tells the caller that ``barrier`` keeps it from ``item``."""
     message = render_barrier_refusal(
         WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.format_item_name
     )

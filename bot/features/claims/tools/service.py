@@ -7,10 +7,12 @@ from functools import partial
 from typing import cast
 
 from bot.api.arguments import Outcome, build_success, validate_text
-from bot.api.caller import Caller, list_agent_claims
+from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
 from bot.errors import UserMistake
+from bot.features.claims.barriers import WorkBarred
+from bot.features.claims.capacity import list_claims_out_of_reach
 from bot.features.claims.discoveries.filing import find_issue_filed_by_same_call
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
@@ -50,7 +52,7 @@ from bot.features.claims.tools.repairs import (
     find_repairable_pull,
     may_be_callers_pull,
 )
-from bot.features.claims.tools.screening import refuse_if_unreadable
+from bot.features.claims.tools.screening import build_barrier_refusal, refuse_if_unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.tokens import GrantIndex
@@ -58,6 +60,7 @@ from bot.state.feature_tables.claims import (
     TERMINAL_HOLDER,
     Claim,
     find_closing_pull,
+    list_agent_claims,
     list_issues_closed_instead,
 )
 from bot.state.feature_tables.holds import find_unsettled_question, list_excess_release_times
@@ -97,7 +100,6 @@ class ClaimTools:
         self.holds = HoldTools(calls, self._answer_holder_refusal)
         self.backlog = RankedBacklog(calls.replica.freshness)
         self.on_entry_folded = self.backlog.on_entry_folded
-        self.list_released_issues = self.backlog.list_released_issues
         self.list_ready_issues = partial(list_ready_issues, self.backlog)
         self._read_sessions = sessions
         self.claim_next_issue = NextIssueTool(
@@ -192,18 +194,21 @@ class ClaimTools:
                 else "other instances have some"
             )
             raise UserMistake(f"you hold {MAX_CLAIMS_PER_AGENT} claims: release some; {hint}")
-        async with self.backlog.screening.get_claim_lock(caller):
-            if barrier_refusal := await self.backlog.screening.find_claim_refusal(caller, item):
-                return barrier_refusal
-            pull = (
-                find_interrupted_repair(caller, item)
-                if token
-                else find_repairable_pull(caller, item)
-            )
-            reasons_to_repair = list_flaw_names(pull, caller.state) if pull else []
-            call = WorkCalled(item, WorkCallVerb.CLAIM, caller.holder, token, lasting, pull=pull)
-            question = find_unsettled_question(item, caller.state)
-            cause = await self._submit_call(caller, call)
+        out_of_reach = list_claims_out_of_reach(caller.holder.agent, caller.works, caller.state)
+        call = WorkCalled(
+            item, WorkCallVerb.CLAIM, caller.holder, token, lasting, out_of_reach=out_of_reach
+        )
+        if barrier_refusal := await self.backlog.screening.find_claim_refusal(caller, call):
+            return barrier_refusal
+        pull = (
+            find_interrupted_repair(caller, item) if token else find_repairable_pull(caller, item)
+        )
+        reasons_to_repair = list_flaw_names(pull, caller.state) if pull else []
+        call = replace(call, pull=pull)
+        question = find_unsettled_question(item, caller.state)
+        cause = await self._predict_refusal(caller, call) or await self._calls.submit_claim(call)
+        if isinstance(cause, WorkBarred):
+            return build_barrier_refusal(caller, item, cause.barrier)
         if isinstance(cause, WorkRefused):
             return cause
         token = token or self._calls.find_claim_token(cause, item)
@@ -384,11 +389,7 @@ class ClaimTools:
     async def _submit_call(
         self, caller: Caller, call: WorkCalled, text: str = "", title: str = ""
     ) -> str | WorkRefused:
-        """Submit ``call`` with its texts, and return its cause, which is its key in the log, or else its refusal.
-
-        A call that the current state already refuses is logged at most once, so that repeated calls cannot
-        fill the disk.
-        """
+        """Submit ``call`` with its texts, and return its cause, which is its key in the log, or else its refusal."""
         body_text, title_text = (
             self._calls.build_text(content, call.item) if content else None
             for content in (text, title)
@@ -398,6 +399,17 @@ class ClaimTools:
             text=body_text.id if body_text else None,
             title=title_text.id if title_text else None,
         )
+        refused = await self._predict_refusal(caller, call)
+        texts = tuple(filter(None, (body_text, title_text)))
+        if call.verb is WorkCallVerb.FILE:
+            return await self._calls.submit_filing(call, texts, refused)
+        return refused or await self._calls.submit(call, *texts)
+
+    async def _predict_refusal(self, caller: Caller, call: WorkCalled) -> WorkRefused | None:
+        """Return the refusal of ``call`` if the current state already refuses it, or else None.
+
+        Such a call is logged at most once, so that repeated calls cannot fill the disk.
+        """
         predicted = evaluate_work_call(
             call, caller.state, caller.ports.now(), is_maintainer=call.by == TERMINAL_HOLDER
         )
@@ -406,12 +418,9 @@ class ClaimTools:
             if isinstance(predicted, WorkRefused)
             else find_status_refusal(call, caller.build_work_model())
         )
-        texts = tuple(filter(None, (body_text, title_text)))
-        if call.verb is WorkCallVerb.FILE:
-            return await self._calls.submit_filing(call, texts, refused)
         if refused and refused.is_held_by_other_than(str(call.by)):
             await self._calls.record_refusal(refused, call.by)
-        return refused or await self._calls.submit(call, *texts)
+        return refused
 
     async def _answer_refusal(self, caller: Caller, message: WorkRefused) -> Outcome:
         """Return the answer to a refused call. If the agent cannot have that issue, the answer suggests the
