@@ -7,10 +7,10 @@ https://docs.github.com/rest/issues/assignees
 
 from collections.abc import Iterator
 from dataclasses import replace
-from functools import partial
 
 from bot.features.claims.hold_facts import FinishPosted
 from bot.github.port import Call
+from bot.github.writes.assignee import settle_assignee, write_assignee
 from bot.github.writes.label import Label, is_own_label_present, settle_label, write_label
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.single_call import (
@@ -228,8 +228,8 @@ WRITE_KINDS = (
         target=make_item_target("assignees"),
         urgency=WritePriority.KEPT,
         late_duplicate=LateWriteHarm.STALE,
-        perform=partial(send_planned_call, needs_recheck=True),
-        settle=resend_planned_call,
+        perform=write_assignee,
+        settle=settle_assignee,
         describe=lambda action, log: (
             f"update whether {action.login} has {log.format_item(action.item)}"
         ),

@@ -122,7 +122,7 @@ class AuthorRewriter:
         if "editor" in json_object:
             return self._attribute_edit(json_object)
         if "event" in json_object:
-            return self._attribute_event(json_object)
+            return self._attribute_event(path, json_object)
         if path.endswith("/reactions"):
             return self._attribute_reaction(path, json_object)
         changes = self._attribute_text(json_object) | self._attribute_closing(json_object)
@@ -218,7 +218,7 @@ class AuthorRewriter:
         )
         return {"closed_by": self._get_bot_account()} if self._was_done_by_ecos(change) else {}
 
-    def _attribute_event(self, json_object: Json) -> Json:
+    def _attribute_event(self, path: str, json_object: Json) -> Json:
         """Return the change of an issue event's actor if ecos caused the event.
 
         For an assignment, GitHub may name the assignee as the actor. A closing is identified by its time, not
@@ -230,7 +230,9 @@ class AuthorRewriter:
             if self._is_token_account(json_object.get(field))
             else None
         )
-        if event is None or (item := find_item_ref(json_object.get("issue"))) is None:
+        issue = json_object.get("issue")
+        item = find_item_ref(issue) or _find_issue_of_events_path(path)
+        if event is None or item is None:
             return {}
         created_at = to_instant(event.created_at)
         write_key = self.write_keys.build_key_for_event(item, event)
@@ -240,8 +242,8 @@ class AuthorRewriter:
             created_at,
             created_at if event.event == "closed" else event.id,
         )
-        is_own = self._was_done_by_ecos(change) or self._is_initial_label_of_own_issue(
-            event, json_object["issue"]
+        is_own = self._was_done_by_ecos(change) or (
+            issue is not None and self._is_initial_label_of_own_issue(event, issue)
         )
         return dict.fromkeys(("actor", field), self._get_bot_account()) if is_own else {}
 
@@ -346,3 +348,15 @@ def _try_parse(json_object: object, shape: type[T]) -> T | None:
 def _get_id_or_zero(json_object: object) -> int:
     id_ = json_object.get("id") if isinstance(json_object, dict) else None
     return id_ if isinstance(id_, int) else 0
+
+
+def _find_issue_of_events_path(path: str) -> IssueRef | None:
+    """Return the issue whose events ``path`` lists, if any. In that list, the events do not name their issue."""
+    if (location := split_issues_path(path)) is None:
+        return None
+    repo, place = location
+    match place.split("/"):
+        case ["issues", number, "events"] if number.isdecimal():
+            return IssueRef(repo, int(number))
+        case _:
+            return None

@@ -14,6 +14,7 @@ from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.choice import mark_long_except
+from tests.features.claims.agent_rules_harness import harness_with, wait_for_poll
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
 
@@ -309,6 +310,43 @@ def test_next_skips_a_released_issue_after_a_restart_until_a_person_releases_it(
 
     harness.says("anna", first["item"], "/ecos release")
     assert harness.call("ada", Next())["item"] == first["item"]
+
+
+@pytest.mark.parametrize("during_claim", [False, True])
+def test_ending_a_claim_keeps_an_assignment_whose_webhook_has_not_arrived(
+    harness: AgentHarness, during_claim: bool
+) -> None:
+    repo = parse_issue_name(CHORE).repo
+    if during_claim:
+        harness.says("tom", CHORE, "/ecos claim for 1h")
+        harness.act(acts.Unassign("anna", repo, 31, "tom"))
+    harness.act(acts.Assign("anna", repo, 31, "tom"))
+    late_webhooks = harness.world.due_webhooks(harness.now)
+    if not during_claim:
+        harness.says("tom", CHORE, "/ecos claim for 1h")
+    harness.says("tom", CHORE, "/ecos release")
+    assert harness.assignees(CHORE) == ["tom"]
+
+    for webhook in late_webhooks:
+        harness.receive(webhook)
+    harness.settle()
+    assert (harness.status(CHORE), harness.assignees(CHORE)) == ("assigned @tom", ["tom"])
+
+
+@pytest.mark.parametrize("by_hand", [False, True])
+def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens_user(
+    by_hand: bool,
+) -> None:
+    harness = harness_with({}, polls=True)
+    harness.says("tom", CHORE, "/ecos claim")
+    assert wait_for_poll(harness).assignees(CHORE) == ["tom"]
+    if by_hand:
+        for act in (acts.Unassign, acts.Assign):
+            harness.act(act("anna", parse_issue_name(CHORE).repo, 31, "tom"))
+    harness.call("terminal", Release(CHORE))
+
+    assert wait_for_poll(harness).assignees(CHORE) == (["tom"] if by_hand else [])
+    assert harness.status(CHORE) == ("assigned @tom" if by_hand else "free")
 
 
 def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: AgentHarness) -> None:

@@ -1,0 +1,59 @@
+"""Adds and removes an assignee. An assignment that somebody else made is left alone.
+
+https://docs.github.com/rest/issues/assignees
+"""
+
+from typing import Any
+
+from bot.github.changes import IssueEvent, build_issue_events_call
+from bot.github.objects import parse_shape
+from bot.github.port import Call
+from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up
+from bot.github.writes.single_call import send_planned_call
+from bot.github.writes.task import (
+    FinalCheckResult,
+    SettleResult,
+    WritePerformed,
+    WriteResult,
+    WriteTask,
+)
+from bot.vocabulary import IssueRef, UserId
+
+
+async def write_assignee(task: WriteTask) -> WriteResult:
+    """Send the call in ``task.plan``, which adds or removes one assignee.
+
+    Before a removal, GitHub is asked who made the assignment, since its webhook may not have arrived yet.
+    """
+    call = task.plan
+    assert isinstance(call, Call)
+    if call.method == "DELETE" and call.body:
+        issue = IssueRef(task.repo, task.action.item.number)
+        events_call = build_issue_events_call(task.installation, issue)
+        events = await fetch_pages_and_classify(task, events_call, _parse_events)
+        if not isinstance(events, CallSuccess):
+            return postpone_or_give_up(task, events)
+        (login,) = call.body["assignees"]
+        if _is_assigned_by_other(login, events.body, task.me):
+            return WritePerformed(events.status, as_of=task.as_of, already=True)
+    return await send_planned_call(task, needs_recheck=True)
+
+
+async def settle_assignee(task: WriteTask) -> SettleResult:
+    """Write the assignee once more, in case a late write has undone the change."""
+    result = await write_assignee(task) if task.plan else None
+    return FinalCheckResult() if result is None or isinstance(result, WritePerformed) else result
+
+
+def _parse_events(body: Any) -> list[IssueEvent]:
+    return parse_shape(body, list[IssueEvent], "issue events")
+
+
+def _is_assigned_by_other(login: str, events: tuple[IssueEvent, ...], own_user: UserId) -> bool:
+    """Return whether the last of ``events`` about ``login`` is an assignment that ecos did not make."""
+    for event in reversed(events):
+        assignee = event.assignee.login if event.assignee else None
+        if assignee and assignee.casefold() == login.casefold():
+            assigner = event.assigner or event.actor
+            return event.event == "assigned" and (assigner is None or assigner.id != own_user)
+    return False
