@@ -38,10 +38,10 @@ def advance_session_expiry(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     if session.closed is not None:
         return Decision((SessionDeleted(item, session_id),))
-    if now >= session.ends_at:
+    if session.warned:
         return Decision((SessionClosed(item, session_id),))
     may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
-    notice = Reply(item, (SessionEnding(item, session_id, session.ends_at),))
+    notice = Reply(item, (SessionEnding(item, session_id, session.mark_warned(now).ends_at),))
     return Decision((SessionWarned(item, session_id),), (notice,) if may_write else ())
 
 
@@ -98,6 +98,8 @@ class AgeWatcher(FeatureWorker):
             or self._has_pending_decision(session_id)
         ):
             return
+        if session.closed is None and context.contact.is_offline:
+            return  # The time of a warning would run before anybody can read it.
         cause = f"session:{session_id}@{state.applied}"
         if session.is_expired(now) and (texts := _list_unshared_texts(session, state, now)):
             await context.propose(TextsErased(texts, "the session was deleted"), cause)

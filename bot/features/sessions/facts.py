@@ -148,7 +148,7 @@ FOLDS = (
         SessionErased,
         lambda session, fact, now: replace(session, erasures=session.erasures + fact.erasures),
     ),
-    _make_update_fold(SessionWarned, lambda session, fact, now: replace(session, warned=True)),
+    _make_update_fold(SessionWarned, lambda session, fact, now: session.mark_warned(now)),
     _make_update_fold(
         SessionClosed, lambda session, fact, now: replace(session, closed=now, closer=fact.by)
     ),

@@ -105,15 +105,20 @@ class SessionRecord:
     """Who closed the session, or None if it is open or closed automatically."""
     warned: bool = False
     """Whether the session's thread was warned that the session will close automatically."""
+    warned_at: Instant = Instant(0)
+    """When that warning was given. A late warning postpones the closing."""
 
     @property
     def ends_at(self) -> Instant:
         """When the session closes automatically or, once it is closed, when it is deleted."""
-        return Instant(
-            self.opened + SESSION_OPEN_DURATION
-            if self.closed is None
-            else self.closed + CLOSED_SESSION_RETENTION
-        )
+        if self.closed is not None:
+            return Instant(self.closed + CLOSED_SESSION_RETENTION)
+        usual_end = self.opened + SESSION_OPEN_DURATION
+        return Instant(max(usual_end, self.warned_at + SESSION_WARNING_LEAD_TIME))
+
+    def mark_warned(self, now: Instant) -> "SessionRecord":
+        """Return the session as it is after the warning about its closing was given at ``now``."""
+        return replace(self, warned=True, warned_at=now)
 
     def is_expired(self, now: Instant) -> bool:
         """Whether the session is due for deletion."""

@@ -3,6 +3,8 @@
 from datetime import UTC, datetime
 from typing import Any
 
+import pytest
+
 from bot.errors import Outage
 from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.inbounds import SessionVerb as Verb
@@ -220,6 +222,31 @@ def test_old_session_gets_an_expiry_notice_then_closes_and_is_later_deleted() ->
     team.wait(DAY)
 
     assert ([*SESSIONS.of(team.state)], team.notes(old)) == ([TWO], ["shared", "commented"])
+
+
+@pytest.mark.parametrize("days_asleep", [85, 120])
+def test_session_stays_open_for_two_weeks_after_a_late_warning(days_asleep: int) -> None:
+    team = Team()
+    team.now = Instant(team.now + days_asleep * DAY)
+    last_day = datetime.fromtimestamp((team.now + 14 * DAY) / 1000, UTC).date()
+    team.wait(13 * DAY)
+    assert team.session().closed is None
+    (notice,) = team.list_reply_texts(CHORE)
+    assert f"closes by itself on {last_day}" in notice
+    team.wait(2 * DAY)
+    assert team.session().closed
+
+
+def test_session_is_not_warned_about_while_github_is_out_of_reach() -> None:
+    team = Team()
+    contact = team.replica.contact
+    contact.is_polling_only = True
+    contact.record_outage("no network", team.now)
+    team.wait(100 * DAY)
+    assert (team.session().warned, team.session().closed) == (False, None)
+    contact.record_answer(team.now)
+    team.wait(13 * DAY)
+    assert (team.session().warned, team.session().closed) == (True, None)
 
 
 def test_muted_issue_gets_no_session_expiry_notice() -> None:
