@@ -89,6 +89,15 @@ class WorkflowRun(GitHubShape):
     """How the run ended, or None until it has ended."""
     name: str | None = None
     run_started_at: datetime | None = None
+    path: str = ""
+    """The path of the workflow's file."""
+
+
+class Workflow(GitHubShape):
+    """A workflow of GitHub Actions."""
+
+    state: str
+    """``active``, ``deleted``, or a word that begins with ``disabled``."""
 
 
 class WorkflowStep(GitHubShape):

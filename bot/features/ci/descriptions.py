@@ -1,9 +1,14 @@
 """Defines how `ecos why` describes the results of CI."""
 
 from bot.features.ci.rerun import RerunDue
-from bot.features.ci.results import ResultsDue, RunsOutdated
+from bot.features.ci.results import BaseFailureOutdated, ResultsDue, RunsOutdated
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.state.feature_tables.ci_runs import CheckFailureCause, RunObserved, blame_failure
+from bot.state.feature_tables.ci_runs import (
+    CheckFailureCause,
+    RunObserved,
+    WorkflowStopped,
+    blame_failure,
+)
 
 _FAILURE_PHRASES = {
     CheckFailureCause.WORK: "failed",
@@ -31,6 +36,16 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         RunsOutdated,
         lambda fact, log: f"earlier workflow runs for {log.format_item(fact.item)} no longer count",
+    ),
+    LogDescription(
+        WorkflowStopped,
+        lambda stopped, log: (
+            f"the workflow of the run {stopped.run} no longer runs on the default branch"
+        ),
+    ),
+    LogDescription(
+        BaseFailureOutdated,
+        lambda fact, log: f"the failure of the run {fact.run} no longer counts",
     ),
     LogDescription(
         ResultsDue,

@@ -5,6 +5,7 @@ Its rules run after the rule that records branches, since they read the branches
 
 from bot.features.ci import rerun, results
 from bot.features.ci.descriptions import LOG_DESCRIPTIONS
+from bot.features.ci.stopped_workflows import StoppedWorkflowWatcher
 from bot.features.ci.worker import ResultWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.ci_runs import CI_RUNS
@@ -17,5 +18,5 @@ CI = Feature(
     receipt_handlers=(rerun.RECEIPT,),
     rules=(results.record_results, rerun.decide_rerun),
     decision_inputs=(results.NEEDS,),
-    workers=(ResultWatcher,),
+    workers=(ResultWatcher, StoppedWorkflowWatcher),
 )

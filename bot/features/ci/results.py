@@ -30,7 +30,12 @@ from bot.record.inbound import (
 from bot.record.kind import kind
 from bot.state import keys
 from bot.state.feature_tables.branches import list_base_pulls
-from bot.state.feature_tables.ci_runs import CI_RUNS, RunObserved, make_repository_item_id
+from bot.state.feature_tables.ci_runs import (
+    CI_RUNS,
+    RunObserved,
+    WorkflowStopped,
+    make_repository_item_id,
+)
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -42,7 +47,10 @@ from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 
 UNUSED_WORKFLOW_AGE = Duration(35 * DAY)
-"""A workflow counts as removed if it has not run on the default branch for this long, while others have."""
+"""A workflow or check counts as removed if it has not run on the default branch for this long, while others have.
+
+``stopped_workflows`` finds out sooner, but only for GitHub Actions.
+"""
 MAX_UNMATCHED_RUNS_PER_REPO = 100
 """The maximum number of runs that a repository keeps for commits which belong to no known pull request."""
 
@@ -55,6 +63,15 @@ class RunsOutdated(Fact):
     """
 
     item: IssueId
+
+
+@kind("base-failure-outdated")
+class BaseFailureOutdated(Fact):
+    """The fact that a failed run on the default branch no longer counts at ``item``, since its workflow has stopped."""
+
+    item: IssueId
+    """A pull request or, with the number 0, a repository."""
+    run: int
 
 
 @kind("results-due")
@@ -102,7 +119,27 @@ def _move_runs_to_repository(branch: State, fact: RunsOutdated, index: Index, no
     CI_RUNS.drop(branch, fact.item, index)
 
 
-FOLDS = (FactFold(RunObserved, _store_run), FactFold(RunsOutdated, _move_runs_to_repository))
+def _forget_base_failure(
+    branch: State, fact: BaseFailureOutdated, index: Index, now: Instant
+) -> None:
+    """Drop a failed run of the default branch, and blame no other run on it any longer."""
+    kept_runs = []
+    for run in CI_RUNS.of(branch).get(fact.item, ()):
+        if run.base_failure and run.base_failure.id == fact.run:
+            kept_runs.append(replace(run, base_failure=None, base_fix=None))
+        elif run.id != fact.run:
+            kept_runs.append(run)
+    if kept_runs:
+        CI_RUNS.put(branch, fact.item, tuple(kept_runs), index)
+    else:
+        CI_RUNS.drop(branch, fact.item, index)
+
+
+FOLDS = (
+    FactFold(RunObserved, _store_run),
+    FactFold(RunsOutdated, _move_runs_to_repository),
+    FactFold(BaseFailureOutdated, _forget_base_failure),
+)
 
 
 def record_results(inbound: Inbound, situation: Situation) -> Decision:
@@ -118,6 +155,8 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
             if run
             else EMPTY_DECISION
         )
+    if isinstance(inbound, WorkflowStopped):
+        return Decision((BaseFailureOutdated(inbound.item, inbound.run),))
     if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
         return EMPTY_DECISION
     item = get_ordering_item(inbound)
@@ -231,6 +270,8 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         case ResultsDue(pull):
             same_head = _find_pulls_with_head(pull.repo, state.heads.get(pull, ""), state)
             items += make_repository_item_id(pull.repo), *same_head, *list_base_pulls(pull, state)
+        case WorkflowStopped(owner):
+            items.append(owner)
         case _:
             pass
     if JOINT_RUN_MEMBERS.of(state):  # Only pull requests of joint runs build on others.

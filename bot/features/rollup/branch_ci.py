@@ -6,7 +6,7 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.inbound import CiRunEnded, Inbound
 from bot.state import keys, repo_settings
-from bot.state.feature_tables.ci_runs import make_repository_item_id
+from bot.state.feature_tables.ci_runs import WorkflowStopped, make_repository_item_id
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -22,9 +22,13 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Yield the state keys of the master issues that may show a workflow run on a default branch."""
     if isinstance(inbound, CiRunEnded) and inbound.run.on_default and inbound.source.repository:
         repository = make_repository_item_id(inbound.source.repository.id)
-        for master in repo_settings.find_master_issues(state):
-            if shows_repository_of(repository, state, master):
-                yield keys.make_item_key(master)
+    elif isinstance(inbound, WorkflowStopped) and not inbound.item.number:
+        repository = inbound.item
+    else:
+        return
+    for master in repo_settings.find_master_issues(state):
+        if shows_repository_of(repository, state, master):
+            yield keys.make_item_key(master)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

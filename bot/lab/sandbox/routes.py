@@ -223,6 +223,7 @@ ROUTES = (
         "GET", _R + "/actions/runs", actions.list_runs, _ACTIONS,
         takes="branch event head_sha status",
     ),
+    Route("GET", _R + "/actions/workflows/{workflow_id}", actions.show_workflow, _ACTIONS),
     Route("GET", _RUN, actions.show_run, _ACTIONS),
     Route("GET", _RUN + "/jobs", actions.list_jobs, _ACTIONS, takes="filter"),
     Route("POST", _RUN + "/rerun", actions.rerun, _ACTIONS_WRITE, act=acts.RerunCheck),

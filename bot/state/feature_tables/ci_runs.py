@@ -2,6 +2,7 @@
 
 from enum import Enum, auto
 
+from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.model import State
@@ -40,6 +41,16 @@ class RunObserved(Fact):
     item: IssueId
     """A pull request or, with the number 0, a repository."""
     run: RunSnapshot
+
+
+@kind("workflow-stopped")
+class WorkflowStopped(FeatureInbound):
+    """The inbound that says that the workflow of a failed run no longer runs on the default branch."""
+
+    item: IssueId
+    """The repository, with the number 0, or a pull request whose failure is blamed on that run."""
+    run: int
+    """GitHub's id of the failed run on the default branch."""
 
 
 def make_repository_item_id(repo: RepoId) -> IssueId:

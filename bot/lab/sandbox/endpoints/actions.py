@@ -11,7 +11,7 @@ from bot.lab.sandbox.model.merging import PASSED
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.checks import branch_name
-from bot.lab.sandbox.shapes.workflow import workflow_job, workflow_run
+from bot.lab.sandbox.shapes.workflow import make_workflow_id, workflow, workflow_job, workflow_run
 
 
 def list_runs(call: Call) -> Outcome:
@@ -34,6 +34,14 @@ def list_runs(call: Call) -> Outcome:
 
 def show_run(call: Call) -> Outcome:
     return Outcome(200, workflow_run(call.store, _find_run(call)))
+
+
+def show_workflow(call: Call) -> Outcome:
+    """Show a workflow that has run. It is always active."""
+    for run in call.store.workflows.values():
+        if run.repo == call.repo.id and make_workflow_id(run) == call.number("workflow_id"):
+            return Outcome(200, workflow(call.store, run))
+    raise not_found()
 
 
 def list_jobs(call: Call) -> Outcome:

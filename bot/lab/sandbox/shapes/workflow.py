@@ -14,7 +14,7 @@ from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id, simple_user
 
 
-def _id(one: WorkflowRun) -> int:
+def make_workflow_id(one: WorkflowRun) -> int:
     """The id of the workflow: all of its runs share it."""
     return int(sha_of(f"{one.repo}/{one.name}")[:8], 16)
 
@@ -45,8 +45,8 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
         "event": one.event,
         "status": job.status,
         "conclusion": job.conclusion,
-        "workflow_id": _id(one),
-        "workflow_url": f"{api}/actions/workflows/{_id(one)}",
+        "workflow_id": make_workflow_id(one),
+        "workflow_url": f"{api}/actions/workflows/{make_workflow_id(one)}",
         "check_suite_id": suite,
         "check_suite_node_id": node_id("CS", suite),
         "check_suite_url": f"{api}/check-suites/{suite}",
@@ -119,14 +119,14 @@ def workflow(store: Store, one: WorkflowRun) -> Json:
     repo = store.repositories[one.repo]
     born, page = iso(repo.created_at), web_url(store, repo)
     return {
-        "id": _id(one),
-        "node_id": node_id("W", _id(one)),
+        "id": make_workflow_id(one),
+        "node_id": node_id("W", make_workflow_id(one)),
         "name": one.name,
         "path": _path(one),
         "state": "active",
         "created_at": born,
         "updated_at": born,
-        "url": f"{api_url(store, repo)}/actions/workflows/{_id(one)}",
+        "url": f"{api_url(store, repo)}/actions/workflows/{make_workflow_id(one)}",
         "html_url": f"{page}/blob/main/{_path(one)}",
-        "badge_url": f"{page}/workflows/{_id(one)}/badge.svg",
+        "badge_url": f"{page}/workflows/{make_workflow_id(one)}/badge.svg",
     }

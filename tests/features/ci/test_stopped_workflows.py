@@ -1,0 +1,80 @@
+"""The last failure of a workflow stops counting when the workflow no longer runs on the default branch."""
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.endpoints import actions
+from bot.vocabulary import HOUR
+from tests.features.ci.harness import read_brief
+from tests.features.claims.repairs.repair_harness import NUMBER, WAZAA, RepairHarness
+from tests.replica.harness import ReplicaHarness
+
+FAILURE_ON_MAIN = acts.EndWorkflow("anna", WAZAA, "build", "failure")
+
+
+def write_workflow(text):
+    return acts.WriteFile("anna", WAZAA, ".github/workflows/build.yml", text)
+
+
+def build_red_plan(workflow_text="on: [push, pull_request]"):
+    harness = ReplicaHarness()
+    harness.run_until_idle()
+    harness.open("anna", "WAZAA", "A part", "Part of #29")
+    if workflow_text:
+        harness.act(write_workflow(workflow_text))
+    harness.act(FAILURE_ON_MAIN)
+    harness.run_until_idle()
+    assert is_red(harness)
+    return harness
+
+
+def is_red(harness):
+    return "Failing workflows" in harness.list_roll_up_texts("WAZAA#29")[0]
+
+
+@pytest.mark.parametrize(
+    ("new_text", "stays_red"),
+    [
+        (None, False),
+        ("on: pull_request", False),
+        ("on:\n  pull_request:\n  workflow_dispatch:\njobs:\n  push: {}", False),
+        ("on:\n  push:\n    paths: [docs/**]", True),
+        ("on:\n  schedule:\n    - cron: 0 0 1 * *", True),
+        ("on: [", True),
+    ],
+)
+def test_roll_up_shows_a_failure_only_while_the_workflow_can_run_there(new_text, stays_red):
+    harness = build_red_plan()
+    harness.act(write_workflow(new_text))
+    harness.wait(2 * HOUR)
+    assert is_red(harness) == stays_red
+    assert harness.warnings == []
+
+
+def test_failure_of_a_disabled_workflow_does_not_count(monkeypatch):
+    harness = build_red_plan()
+    monkeypatch.setattr(actions, "workflow", lambda *_: {"state": "disabled_manually"})
+    harness.wait(2 * HOUR)
+    assert not is_red(harness)
+
+
+def test_failure_of_a_workflow_whose_file_was_never_visible_keeps_counting():
+    harness = build_red_plan(workflow_text=None)
+    harness.wait(2 * HOUR)
+    assert is_red(harness)
+
+
+@pytest.mark.parametrize("is_webhook_lost", [False, True])
+def test_pull_request_does_not_wait_for_a_workflow_that_left_the_base(is_webhook_lost):
+    shift = RepairHarness()
+    shift.deliver()
+    shift.do(write_workflow("on: [push, pull_request]"))
+    shift.act(FAILURE_ON_MAIN)
+    if is_webhook_lost:
+        shift.world.due_webhooks(shift.now)
+    shift.do(acts.EndWorkflow("anna", WAZAA, "build", "failure", NUMBER))
+    assert shift.repairs() == []
+    shift.do(write_workflow("on: pull_request"))
+    shift.wait(2 * HOUR)
+    assert shift.repairs() == ["checks-failed"]
+    assert read_brief(shift) == []
