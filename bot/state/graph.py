@@ -13,10 +13,12 @@ from bot.record.fact import ItemBodyTextSeen
 from bot.record.link import Link, LinksInferred, MirrorEnd, Origin
 from bot.record.policy import ConfigFileLocation, FileKind
 from bot.state import keys, tables
+from bot.state.feature_tables.activity import FREEING_TIMES, record_freeing
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vouch
 from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.table import Key, Table, Value
+from bot.state.visibility import may_readers_know_if_reachable
 from bot.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 
 MAX_BODY_EDITS_KEPT = 8
@@ -169,7 +171,7 @@ def remove_item(branch: State, item: IssueId, index: Index) -> None:
 
 
 def _remove_item_from_core_tables(branch: State, item: IssueId, index: Index) -> None:
-    """Remove an item, its links and the proofs from its texts, but leave the tables of features alone."""
+    """Remove an item, its links and the proofs from its texts. Its rows in feature tables are already gone."""
     for origin in branch.origins_of.get(item, ()):
         statement = branch.statements.get(origin)
         stated_evidence = statement.evidence if statement else ()
@@ -185,6 +187,7 @@ def _remove_item_from_core_tables(branch: State, item: IssueId, index: Index) ->
         branch.own = _delete_if_present(branch.own, (item, aspect))
     branch.origins_of = _delete_if_present(branch.origins_of, item)
     branch.items = _delete_if_present(branch.items, item)
+    FREEING_TIMES.discard(branch, item)  # Removing its dependencies has just written this row.
     branch.since = _delete_if_present(branch.since, item)
     branch.turned = _delete_if_present(branch.turned, item)
     branch.heads = _delete_if_present(branch.heads, item)
@@ -331,10 +334,21 @@ def store_link_record(
         branch.links = branch.links.set(link, record)
     elif was_stored:
         branch.links = branch.links.delete(link)
+    if _is_visible_dependency(link, branch) and old_record.is_confirmed and not record.is_confirmed:
+        record_freeing(branch, link.source, branch.recorded_at)
     for end in (link.source, link.target):
         if should_store is not was_stored:
             _update_link_index(branch, end, link, should_store)
         bump_item_version(branch, end, index)
+
+
+def _is_visible_dependency(link: Link, state: State) -> bool:
+    """Return whether ``link`` makes a known item wait for one that its readers may know of."""
+    return (
+        link.relation is Relation.DEPENDS_ON
+        and link.source in state.items
+        and may_readers_know_if_reachable(state, link.target.repo, link.source.repo)
+    )
 
 
 def _update_link_index(branch: State, end: IssueId, link: Link, should_list: bool) -> None:

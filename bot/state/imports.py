@@ -11,12 +11,14 @@ from bot.record.import_pages import ImportAdvanced, ImportBegun, Query, Relation
 from bot.state import deliveries
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
+from bot.vocabulary import DAY, FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 
 TOKEN_INSTALLATION_ID_BASE = 2**52
 """The number that is added to an owner's id to give the id of the synthetic installation for a user's token."""
 ITEM_LIST_NAME = "issues"
 """The name under which an import tracks GitHub's list of issues and pull requests."""
+MAX_SHORT_IMPORT_MS = 7 * DAY
+"""An import of the changes of at most this period dates its links well enough."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +60,8 @@ IMPORT_PROGRESS = FeatureTable("import-progress", RepoId, ImportProgress, whole=
 """The progress of each running import. No rule reads this table, so changing it supersedes no decision."""
 SCANS = FeatureTable("scans", RepoId, Scan, whole=True)
 """What a scan has read of each repository. No rule reads this table, so changing it supersedes no decision."""
+LONG_IMPORT_ENDS = FeatureTable("long-import-ends", RepoId, Instant, whole=True)
+"""When the last import of each repository ended that read more than recent changes. No rule reads this table."""
 
 
 def make_scan_installation_id(owner: UserId) -> InstallationId:
@@ -139,6 +143,24 @@ def get_items_known_until(state: State, repo: RepoId) -> Instant:
     if is_scan_installation(repository.installation):
         return SCANS.of(state)[repo].complete if repo in SCANS.of(state) else Instant(0)
     return FOREVER
+
+
+def get_link_times_known_since(state: State, repo: RepoId) -> Instant:
+    """Return the time after which the links of ``repo`` have the time at which they were made.
+
+    An imported link has the time of its item's last update instead, which may be years later.
+    """
+    if is_reading_history(state, repo):
+        return FOREVER
+    return LONG_IMPORT_ENDS.of(state).get(repo, Instant(0))
+
+
+def is_reading_history(state: State, repo: RepoId) -> bool:
+    """Return whether ``repo`` is known from a scan, or its running import reads more than recent changes."""
+    if repo in SCANS.of(state):
+        return True
+    changed_since = state.changed.get(repo, 0)
+    return repo in state.imports and changed_since < state.recorded_at - MAX_SHORT_IMPORT_MS
 
 
 def record_import_step(branch: State, fact: ImportAdvanced, index: Index, now: Instant) -> None:

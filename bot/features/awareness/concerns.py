@@ -29,7 +29,8 @@ from bot.state.feature_tables.repairs import (
     list_repair_causes,
     list_repairable_failures,
 )
-from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
+from bot.state.imports import get_link_times_known_since
+from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
 from bot.work.endings import is_dropped
 from bot.work.plan import can_be_closed, compute_progress
 from bot.work.ranking import is_in_backlog
@@ -249,7 +250,7 @@ def find_unblocked_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | No
     return AwarenessSignal(
         rule=AwarenessRuleId.UNBLOCKED,
         item=item,
-        since=Instant(unblocked_at + GRACE_PERIOD_MS),
+        since=Instant(max(unblocked_at + GRACE_PERIOD_MS, work.get_free_since(item))),
         evidence=(last_dependency,),
         figures=(days,),
         weight=weight,
@@ -265,7 +266,7 @@ def find_unapproved_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | N
     return AwarenessSignal(
         AwarenessRuleId.UNAPPROVED,
         item,
-        work.get_state_since(item),
+        work.get_free_since(item),
         weight=1 + len(work.get_neighbors(item).dependents),
     )
 
@@ -288,9 +289,11 @@ def find_unowned_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None
     first_awaited_at = min(
         (work.get_linked_since(dependent, item) for dependent in dependents), default=0
     )
-    since = Instant(
-        max(work.get_ready_since(item), 0 if is_urgent else first_awaited_at) + GRACE_PERIOD_MS
-    )
+    ready_since = work.get_ready_since(item)
+    # No agent takes a stuck issue, so its last claim does not start another grace period.
+    grace_start = work.get_state_since(item) if lapses >= MAX_EXPIRED_CLAIMS else ready_since
+    grace_end = max(grace_start, 0 if is_urgent else first_awaited_at) + GRACE_PERIOD_MS
+    since = Instant(max(ready_since, grace_end))
     figures = len(dependents), int(is_urgent)
     return AwarenessSignal(
         rule=AwarenessRuleId.UNOWNED,
@@ -326,15 +329,31 @@ def find_stale_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     )
 
 
+def _find_join_times(master: IssueId, work: OpenWork) -> dict[IssueId, Instant]:
+    """Return when each item joined the plan in ``master``.
+
+    Where that is not known, the earliest possible time is used, so that an old item never counts as added.
+    """
+    state = work.state
+    link_times = defaultdict[IssueId, list[Instant]](list)
+    for link in state.links_of.get(master, ()):
+        if state.links[link].is_confirmed:
+            link_times[get_other_end(link, master)].append(state.links[link].began_at)
+    join_times = {}
+    for item in work.get_plan_items(master):
+        linked_at = min(link_times[item], default=Instant(0))
+        known_since = max(get_link_times_known_since(state, end.repo) for end in (master, item))
+        if linked_at > known_since:
+            join_times[item] = linked_at
+        else:
+            join_times[item] = max(state.items[end].created_at for end in (master, item))
+    return join_times
+
+
 def find_scope_growth_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if the plan in ``master`` has gained clearly more items than it closed in the last weeks."""
     window_start = work.now - SCOPE_WINDOW_DAYS * DAY
-    join_times = dict.fromkeys(work.get_plan_items(master), FOREVER)
-    for link in work.state.links_of.get(master, ()):
-        if (item := get_other_end(link, master)) in join_times and work.state.links[
-            link
-        ].is_confirmed:
-            join_times[item] = min(join_times[item], work.state.links[link].began_at)
+    join_times = _find_join_times(master, work)
     added = sorted((moment, item) for item, moment in join_times.items() if moment > window_start)
     earlier_count = len(join_times) - len(added)
     min_growth = max(MIN_SCOPE_GROWTH_ITEMS, earlier_count * MIN_SCOPE_GROWTH_SHARE)

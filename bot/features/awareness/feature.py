@@ -6,14 +6,14 @@ from bot.features.awareness.facts import FOLDS
 from bot.features.awareness.signal import SILENCED_RULES
 from bot.features.awareness.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.activity import IDLE_PERIODS
+from bot.state.feature_tables.activity import FREEING_TIMES, IDLE_PERIODS
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 
 AWARENESS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     folds=FOLDS,
-    tables=(SILENCED_RULES, DIGEST_DUE_TIMES, IDLE_PERIODS),
+    tables=(SILENCED_RULES, DIGEST_DUE_TIMES, IDLE_PERIODS, FREEING_TIMES),
     message_renderers=MESSAGE_RENDERERS,
     log_descriptions=LOG_DESCRIPTIONS,
     rules=(decide_digest,),

@@ -12,8 +12,9 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.cycles import find_strongly_connected_components
-from bot.state.feature_tables.activity import get_last_activity_time
+from bot.state.feature_tables.activity import FREEING_TIMES, get_last_activity_time
 from bot.state.feature_tables.claims import CLAIMS, get_stored_marks
+from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.endings import is_done
@@ -191,7 +192,19 @@ class OpenWork:
 
     def get_ready_since(self, item: IssueId) -> Instant:
         """Return the time since which ``item``, which must have no blockers, has been ready to start."""
-        return max(map(self.get_state_since, (item, *self.get_neighbors(item).ended)))
+        dependencies = self.model.find_own_and_inherited_dependencies(item)
+        ended = [
+            dependency.item for dependency in dependencies if is_done(dependency.item, self.state)
+        ]
+        ended += self.get_neighbors(item).closed_parts
+        return max([self.get_free_since(item), *map(self.get_state_since, ended)])
+
+    def get_free_since(self, item: IssueId) -> Instant:
+        """Return when ``item`` was opened, or last lost a worker, a hold or the link to a blocker."""
+        questions = QUESTIONS.of(self.state).get(item, ())
+        answer_times = [question.answer.at for question in questions if question.answer]
+        freed_at = FREEING_TIMES.of(self.state).get(item, Instant(0))
+        return max(self.get_state_since(item), freed_at, *answer_times)
 
     def get_last_activity(self, item: IssueId) -> Instant:
         """Return the time of the last update of ``item`` or of a part, or of the last sign of life of its

@@ -10,6 +10,8 @@ from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.policy import Agent
+from bot.state import repo_settings
+from bot.state.feature_tables.activity import record_freeing
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES, AgentConsent
 from bot.state.feature_tables.approvals import APPROVALS, find_current_approval
 from bot.state.feature_tables.claims import (
@@ -29,7 +31,8 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_l
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Duration, Index, Instant, IssueId, TextId
+from bot.text.skills import hash_label_as_skill
+from bot.vocabulary import Duration, Index, Instant, IssueId, Relation, TextId
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,6 +257,8 @@ def _fold_claim_ended(branch: State, fact: ClaimEnded, index: Index, now: Instan
         _set_assignment_ownership(branch, fact.item, claim.holder, False, index)
     CLAIMS.drop(branch, fact.item, index)
     CLAIMED_PATHS.discard(branch, fact.item)
+    if claim:
+        record_freeing(branch, fact.item, now)
     if claim and fact.end is End.EXPIRED:
         EXPIRED_CLAIMS.put(branch, fact.item, claim, index)
     if fact.end is End.EXPIRED:
@@ -268,6 +273,8 @@ def _fold_claim_ended(branch: State, fact: ClaimEnded, index: Index, now: Instan
 
 
 def _fold_lapses_cleared(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
+    if has_lapses(fact.item, branch):
+        record_freeing(branch, fact.item, now)
     EXPIRED_CLAIM_COUNTS.drop(branch, fact.item, index)
     RELEASES.drop(branch, fact.item, index)
     GIVEN_BACK_BY.drop(branch, fact.item, index)
@@ -313,6 +320,8 @@ def _fold_marks_observed(branch: State, fact: MarksObserved, index: Index, now: 
     """
     approved = find_current_approval(fact.item, branch)
     had_label = not lacks_required_label(fact.item, branch)
+    if _frees_item(fact, branch):
+        record_freeing(branch, fact.item, fact.marked.at)
     MARKS.put(branch, fact.item, fact.marked, index)
     if approved and not find_current_approval(fact.item, branch):
         APPROVALS.drop(branch, fact.item, index)
@@ -322,6 +331,27 @@ def _fold_marks_observed(branch: State, fact: MarksObserved, index: Index, now: 
         and lacks_required_label(fact.item, branch)
     ):
         RUN_REQUESTS.drop(branch, fact.item, index)
+
+
+def _frees_item(fact: MarksObserved, state: State) -> bool:
+    """Return whether the new marks take away the item's last assignee, or a label that put it on hold."""
+    old_marks = get_stored_marks(fact.item, state).marks
+    new_marks = fact.marked.marks
+    if old_marks.assignees and not new_marks.assignees:
+        return True
+    removed_labels = {*old_marks.labels} - {*new_marks.labels}
+    repository = state.repositories.get(fact.item.repo)
+    if not removed_labels or repository is None:
+        return False
+    hold_labels = [*repo_settings.get_hold_labels(state, repository.snapshot)]
+    blocked_label = repo_settings.get_blocked_label(state, fact.item.repo)
+    has_dependency = any(
+        link.relation is Relation.DEPENDS_ON and link.source == fact.item
+        for link in state.links_of.get(fact.item, ())
+    )
+    if blocked_label and not has_dependency:  # Otherwise the end of the dependency gives the time.
+        hold_labels.append(blocked_label)
+    return any(hash_label_as_skill(label) in removed_labels for label in hold_labels)
 
 
 def _fold_agent_registered(

@@ -175,6 +175,7 @@ def _remove_repository(
     branch.left = branch.left.set(repo, index)
     imports.end_import(branch, repo)
     imports.SCANS.discard(branch, repo)
+    imports.LONG_IMPORT_ENDS.discard(branch, repo)
     if removed.returns:
         repository_history.retain_repository_data(branch, repo)
     else:
@@ -187,6 +188,8 @@ def _finish_import(
 ) -> None:
     """End the import of a repository, unless another import has begun there since."""
     if branch.imports.get(fact.repo) == fact.since:
+        if imports.is_reading_history(branch, fact.repo):
+            imports.LONG_IMPORT_ENDS.put(branch, fact.repo, now, None)
         imports.end_import(branch, fact.repo)
         if not imports.is_scan_installation(branch.repositories[fact.repo].installation):
             imports.SCANS.discard(branch, fact.repo)

@@ -112,6 +112,69 @@ def test_unowned_warning_appears_only_for_high_priority_issues_that_nobody_works
     assert not team.render_signals_of_rule("unowned", 4)
 
 
+def hold_up(team, item, obstacle):
+    """Keep ``item`` from being free to take, and return the function that ends that."""
+    match obstacle:
+        case "assignee":
+            team.do("assign", item)
+            return lambda: team.do("unassign", item)
+        case "claim":
+            team.do("comment", item, body="/ecos claim")
+            return lambda: team.do("comment", item, body="/ecos release")
+        case "on hold" | "blocked":
+            team.do("label", item, name=obstacle)
+            return lambda: team.do("unlabel", item, name=obstacle)
+        case "pull request":
+            team.do("open-pull", "WAZAA", title="Do it", body=f"Closes {item}")
+            pull = team.format_issue_name(max(team.state.heads))
+            return lambda: team.do("close", pull)
+        case "dependency":
+            comment = team.say("anna", item, "Depends on #31")
+            team.run_until_idle()
+            return lambda: team.edit("anna", comment, "Never mind.")
+        case _:
+            team.do("comment", PLAN, body="Depends on FLUENCE#20")
+            return lambda: team.do("close", "FLUENCE#20")
+
+
+@pytest.mark.parametrize(
+    "obstacle",
+    ["assignee", "claim", "on hold", "blocked", "pull request", "dependency", "parent's blocker"],
+)
+def test_issue_counts_as_waiting_only_since_its_last_obstacle_ended(obstacle):
+    team = Team()
+    item = team.add("A")
+    team.do("label", item, name="P1")
+    team.skip(10)
+    end_obstacle = hold_up(team, item, obstacle)
+    team.skip(1)
+    assert item not in "".join(team.render_signals_of_rule("unowned"))
+    end_obstacle()
+    team.run_until_idle()
+    (signal,) = (found for found in list_signals(team.audience(4)) if found.item == team.id(item))
+    assert signal.rule == "unowned"
+    assert round((signal.since - team.now) / DAY) == 3
+
+
+def test_scope_warning_does_not_take_the_last_update_of_an_imported_issue_for_its_joining():
+    before = Team()
+    parts = [before.add("Old") for _ in range(6)]
+    before.skip(60)
+    for part in parts[:4]:
+        before.do("comment", part, body="Any news?")
+    team = Team(store=before.world.store)
+    team.now = before.now
+    team.run_until_idle()
+    assert not team.render_signals_of_rule("scope")
+
+    team.skip(1)
+    for item in ("WAZAA#31", "FLUENCE#20"):
+        team.do("comment", item, body=f"Part of {PLAN}")
+    team.add("New")
+    (warning,) = team.render_signals_of_rule("scope")
+    assert "3 items added" in warning
+
+
 def test_scope_warning_appears_when_a_plan_gains_issues_faster_than_they_are_closed() -> None:
     team = Team()
     old = [team.add("Old") for _ in range(3)]
