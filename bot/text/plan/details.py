@@ -16,7 +16,7 @@ from bot.text.plain import to_plain_line
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.plan.line_hierarchy import CellWithHeader, LineWithAncestors
-from bot.text.plan.numbering import PHASE_NAME, TASK_ID, TASK_TAG
+from bot.text.plan.numbering import PHASE_NAME, TASK_TAG
 from bot.text.plan.steps import STATUS_MARK
 from bot.text.plan.topics import is_acceptance_criteria_label
 
@@ -24,8 +24,12 @@ MAX_DETAIL_CHARS = 1_000
 """The maximum length of one line of details, in code points."""
 _CRITERION_NUMBER = compile_lazily(r"^#[0-9]{1,3} ")
 _ROW_NUMBER = compile_lazily(r"[#№]?[0-9]+\.?")
-_SHORT_TASK_ID = compile_lazily(r"T-?[0-9][a-z]?[.:]? ")
-"""Matches an ID such as ``T3``. It is too short to show that a line is a task, but a task may begin with it."""
+_LEADING_ID = compile_lazily(
+    r"[\[(]?(?:[A-Z]{1,12}-?)?[0-9]{1,4}(?:\.[0-9]{1,3})*[a-z]?[\])]?[.:]?(?: [—–-])? "
+)
+"""Matches an ID such as ``A1``, ``[API-12]`` or ``2.1``. It does not show that a line is a task, but a task may
+begin with it.
+"""
 _REPOSITORY_PREFIX = compile_lazily(
     r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)"
 )
@@ -109,13 +113,10 @@ class TaskDetailsReader:
     def list_repository_hints(self, task: OutlineEntry) -> list[RepositoryHint]:
         """List the words that may name the repository of ``task``, the most specific first."""
         title = self.read_title(task)
-        task_id = TASK_ID.match(title.words) or _SHORT_TASK_ID.match(title.words)
-        begin = task_id.end() if task_id else 0
         hints: list[RepositoryHint] = []
-        if prefix := _REPOSITORY_PREFIX.match(title.words, begin):
-            title_without_prefix = SourceExcerpt(
-                title.words[:begin] + title.words[prefix.end() :], title.start, title.end
-            )
+        for prefix in _find_repository_prefixes(title.words):
+            words_without_prefix = title.words[: prefix.start()] + title.words[prefix.end() :]
+            title_without_prefix = SourceExcerpt(words_without_prefix, title.start, title.end)
             hints.append(
                 RepositoryHint(prefix["bracketed"] or prefix["named"], title_without_prefix)
             )
@@ -125,7 +126,7 @@ class TaskDetailsReader:
         hints += (RepositoryHint(name, title) for name in _REPOSITORY_IN_WORDS.findall(title.words))
         for outer in reversed(place.above if place else ()):
             words = self._render_plain_line(outer.line)
-            if prefix := _REPOSITORY_PREFIX.match(words):
+            for prefix in _find_repository_prefixes(words):
                 hints.append(RepositoryHint(prefix["bracketed"] or prefix["named"], title))
             if outer.level > 1 and (name := _REPOSITORY_TITLE.search(words)):
                 hints.append(RepositoryHint(name[1], title))
@@ -227,6 +228,13 @@ class TaskDetailsReader:
 
     def _render_plain_line(self, line: VisibleLine) -> str:
         return to_plain_line(render_line_as_plain_text(line, self._source), MAX_DETAIL_CHARS)
+
+
+def _find_repository_prefixes(words: str) -> list[re.Match[str]]:
+    """Find the prefixes such as ``web:`` that may name a repository: after the ID of a line, and at its start."""
+    leading_id = _LEADING_ID.match(words)
+    starts = (leading_id.end(), 0) if leading_id else (0,)
+    return [prefix for start in starts if (prefix := _REPOSITORY_PREFIX.match(words, start))]
 
 
 def _is_acceptance_criterion_of(place: LineWithAncestors, owner: LineWithAncestors | None) -> bool:

@@ -254,6 +254,26 @@ def test_prerequisite_task_list_blocks_a_plan_but_its_own_spec_documents_do_not(
     assert find_awaited_plans(STORY) == ["../002-login/tasks.md"]
 
 
+def test_repository_prefix_is_found_after_an_id_with_any_letters():
+    titles = {
+        "A1 FLUENCE: Draw": "A1 Draw",
+        "**B2.** FLUENCE: Sort": "B2. Sort",
+        "API-12: [FLUENCE] Read": "API-12: Read",
+        "[C3] FLUENCE: Count": "[C3] Count",
+        "D1.2 — FLUENCE: Print": "D1.2 — Print",
+        "4) FLUENCE: Weigh": "4) Weigh",
+    }
+    lines = [f"- [ ] {line}" for line in (*titles, "Ask FLUENCE: why", "E5 nowhere: Rest")]
+    world = start_with_split_proposal("\n".join([*lines, "\n## F6 FLUENCE: Charts\n\n- [ ] Plot"]))
+
+    assert [(issue.repository.rpartition("/")[2], issue.title) for issue in read_issues(world)] == [
+        *(("FLUENCE", title) for title in titles.values()),
+        ("WAZAA", "Ask FLUENCE: why"),
+        ("WAZAA", "E5 nowhere: Rest"),
+        ("FLUENCE", "Plot"),
+    ]
+
+
 def test_repository_prefix_is_found_after_a_task_id_of_any_length():
     world = start_with_split_proposal(
         "- [ ] T3 FLUENCE: Draw\n- [ ] T-4: [FLUENCE] Sort\n- [ ] T005 FLUENCE: Read"
