@@ -163,6 +163,8 @@ class Page:
     """Handles a POST of the macro ``form`` by a user who is signed in. Then the page is shown again."""
     live: bool = True
     """Whether an open page is refreshed. If not, it does not change while somebody reads it."""
+    live_while: Callable[[PageData], bool] = lambda _: True
+    """Tells from its data whether a live page is still refreshed. Once it is not, the browser loads it a last time."""
 
 
 def format_iso_time(instant: int | None) -> str | None:

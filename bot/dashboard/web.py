@@ -188,6 +188,9 @@ class Dashboard:
             return render_json_response(data | {"incomplete": True} if incomplete else data)
         frame = self._build_frame(http, page.title)
         version = compute_data_version(data, incomplete)
+        is_live = is_live and page.live_while(data)
+        if "hx-request" in http.headers and not is_live:
+            return Response(headers={"hx-refresh": "true"})
         frame = replace(frame, version=version, incomplete=incomplete, live=is_live)
         if "hx-request" in http.headers or not (confirmation := self.cookies.read(http, "done")):
             return render_html_response(page.template, data, frame)

@@ -122,7 +122,7 @@ async def _enable_merging(viewer: Viewer, request: Request) -> None:
         await asyncio.sleep(POLICY_POLL_SECONDS)
 
 
-# It is not live: the commits must not change while somebody reads them.
+# It is live only during a merge: the commits must not change while somebody reads them.
 PAGES = (
     Page(
         "/merge/{owner}/{repo}/{number:int}",
@@ -130,6 +130,6 @@ PAGES = (
         "plan/merge.html",
         _show_merge,
         action=_handle_merge_form,
-        live=False,
+        live_while=lambda data: data["is_running"],
     ),
 )

@@ -7,6 +7,7 @@ from bot.dashboard.pages import merging
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
+from tests.dashboard.web_harness import open_event_stream
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness
 from tests.features.merging.pages_harness import locate
 
@@ -69,3 +70,27 @@ def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     rows = {row["item"]["name"]: row["merge"] for row in anna.json("/")["reviews"]["rows"]}
     assert "not merged" in anna.html("/")
     assert f"{FIRST} {rows[FIRST]['words'][:15]}" in anna.html("/")
+
+
+def test_merge_page_refreshes_itself_only_while_a_merge_is_going_on():
+    desk = MergeHarness()
+    desk.start_checks()
+    desk.settle()
+    anna, page = Visitor(desk, "anna"), locate("merge", desk)
+
+    def refresh():
+        return anna.send("GET", page, headers={"hx-request": "true"})
+
+    assert "live.js" not in anna.html(page), "the commits must not change while they are read"
+
+    desk.merge()
+    assert "live.js" in anna.html(page)
+    assert "hx-refresh" not in refresh().headers
+    versions, stream = open_event_stream(anna, page)
+    stream.cancel()
+    assert f'data-version="{versions[0].decode()}"' in anna.html(page)
+
+    desk.end_status(FIRST, state="failure")
+    desk.settle()
+    assert refresh().headers["hx-refresh"] == "true"
+    assert "live.js" not in anna.html(page)
