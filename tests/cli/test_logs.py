@@ -2,6 +2,8 @@
 
 import json
 import logging
+import re
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, cast
@@ -9,6 +11,7 @@ from typing import Any, cast
 import pytest
 import structlog
 
+from bot.cli.main import main
 from bot.cli.output.logs import configure_logs, configure_logs_for_person
 from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.crews.settings import SECRET_PLACEHOLDER
@@ -16,6 +19,7 @@ from bot.github.port import GitHub
 from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.orchestrator.runtime.ports import Ports
+from tests.cli.living import build_bot_environment
 from tests.lab.sandbox.client import START, app_jwt, private_key
 
 GUID = "72d3162e-cc78-11e3-81ab-4c9367dc0958"
@@ -138,3 +142,24 @@ def test_ecos_up_logs_plain_lines_without_secrets_into_a_pipe(logged, capsys):
         "cannot connect to GitHub  attempt=2",
         f"a library says {SECRET_PLACEHOLDER}",
     ]
+
+
+def test_serve_tells_its_doubts_in_plain_lines_on_a_terminal_and_as_json_in_a_pipe(
+    logged, capsys, monkeypatch, tmp_path
+):
+    environment = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    environment["ECOS_ECOSYTEM"] = "ecosystem.yml"
+    doubt = "ECOS_ECOSYTEM is no setting, so it is not read: do you mean ECOS_ECOSYSTEM?"
+
+    async def serve(*_):
+        structlog.get_logger().info("leading", term=1)
+
+    monkeypatch.setattr("bot.cli.admin.serve._serve_until_stopped", serve)
+
+    main(["serve"], environment)
+    piped = [json.loads(line)["event"] for line in capsys.readouterr().err.splitlines()]
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
+    main(["serve"], environment)
+
+    assert re.fullmatch(rf"\d\d:\d\d:\d\d  {re.escape(doubt)}\n", capsys.readouterr().err)
+    assert piped == [doubt, "leading"]

@@ -18,11 +18,13 @@ _DELIVERY_GUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", 
 
 
 def configure_logs(redaction: SecretRedactor) -> None:
-    """Send all logs to standard error: as JSON lines, or as readable lines if that is a terminal."""
-    render: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
+    """Send all logs to standard error as JSON lines. If that is a terminal, log for a person instead."""
     if sys.stderr.isatty():
-        render = structlog.dev.ConsoleRenderer(colors=False)
-    _send_logs_to_standard_error(redaction, render)
+        configure_logs_for_person(redaction)
+    else:
+        _send_logs_to_standard_error(
+            redaction, structlog.processors.JSONRenderer(ensure_ascii=False)
+        )
 
 
 def _send_logs_to_standard_error(redaction: SecretRedactor, render: Processor) -> None:
