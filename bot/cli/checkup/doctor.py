@@ -24,7 +24,7 @@ from bot.cli.checkup.group import check_first_start, check_group
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_policy, check_privacy
-from bot.cli.checkup.profiles import check_profiles
+from bot.cli.checkup.profiles import check_pauses, check_profiles
 from bot.cli.checkup.reach import check_reach
 from bot.cli.checkup.registration import AskViaBot, RegisteredApp, fetch_registered_app
 from bot.cli.checkup.runtime import check_messaging, check_runtime, check_start_obstacles
@@ -210,6 +210,7 @@ def _run_checks(
     )
     if state:
         yield from check_profiles(environment, state)
+        yield from check_pauses(state, wall_clock())
     if not settings_fault:
         yield from check_crews(environment, state, wall_clock())
 

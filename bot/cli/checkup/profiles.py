@@ -1,17 +1,30 @@
-"""Checks the user's agent profiles against the repositories that ecos serves."""
+"""Checks the user's agent profiles against the repositories that ecos serves, and for pauses."""
 
 from collections.abc import Iterator, Mapping
 from fnmatch import filter as filter_names
 
 from bot.cli.checkup.finding import DoctorFinding, report_warning
 from bot.errors import Misconfigured
+from bot.features.runs.limits import build_budget
+from bot.features.runs.service.issue_selector import explain_pause
 from bot.runner.agents.profiles import (
     load_accepted_tests,
     load_profiles,
     locate_accepted_tests,
     locate_user_profiles,
 )
+from bot.state.feature_tables.agents import find_agent_by_name
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
+from bot.vocabulary import Instant
+
+
+def check_pauses(state: State, now: Instant) -> Iterator[DoctorFinding]:
+    """Warn of each profile that starts no agent because it is paused."""
+    for name in sorted(PROFILE_ACCOUNTS.of(state)):
+        budget = build_budget(name, state, now)
+        if budget.pause and budget.pause.only is None and find_agent_by_name(name, state):
+            yield report_warning("profiles", explain_pause(budget.pause, budget))
 
 
 def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[DoctorFinding]:

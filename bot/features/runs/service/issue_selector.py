@@ -32,6 +32,7 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     AgentAttempt,
     InterventionReason,
+    ProfilePause,
     find_intervention_reason,
 )
 from bot.state.feature_tables.claims import CLAIMS
@@ -367,18 +368,21 @@ def _count_closed_pulls(budget: ProfileBudget) -> int:
     return budget.account.opened - len(still_open)
 
 
+def explain_pause(pause: ProfilePause, budget: ProfileBudget) -> str:
+    """Return the sentences that say why the profile of ``budget`` has this ``pause``, and how to end it."""
+    name = budget.profile
+    if pause.cause and pause.until:
+        return types.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
+    if budget.account.pause != pause:
+        return f"{name} has the capacity 0 in the roster: see `ecos team`."
+    return f"{name} is paused. `ecos run resume {name}` ends the pause."
+
+
 def _explain_obstacle(obstacle: StartObstacle, budget: ProfileBudget, retry_time: str) -> str:
     """Return the message that tells the operator why a profile starts nothing, and what to do about it."""
     name = budget.profile
-    pause = budget.pause
-    if obstacle is not StartObstacle.PAUSED:
-        pause = None
-    if pause and pause.cause and pause.until:
-        return types.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
-    if pause and budget.account.pause != pause:
-        return f"{name} has the capacity 0 in the roster: see `ecos team`."
-    if pause:
-        return f"{name} is paused. `ecos run resume {name}` ends the pause."
+    if obstacle is StartObstacle.PAUSED and budget.pause:
+        return explain_pause(budget.pause, budget)
     if obstacle is StartObstacle.BACKOFF:
         return (
             f"The program of {name} did not start (next try at {retry_time}). "

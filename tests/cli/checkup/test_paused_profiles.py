@@ -1,0 +1,16 @@
+"""``ecos doctor`` names the profiles that are paused."""
+
+from bot.features.runs import arguments as runs
+from tests.features.runs.run_harness import PROFILE, RunHarness
+
+
+def test_doctor_warns_of_a_paused_profile_until_it_is_resumed(ecos, monkeypatch):
+    harness = RunHarness()
+    monkeypatch.setattr("bot.cli.checkup.doctor.recover_state", lambda _: harness.state)
+    warning = f"warn   profiles: {PROFILE} is paused. `ecos run resume {PROFILE}` ends the pause."
+
+    harness.ask(runs.Set(PROFILE, paused=True))
+    assert warning in ecos("doctor").out
+
+    harness.ask(runs.Set(PROFILE, paused=False))
+    assert "is paused" not in ecos("doctor").out
