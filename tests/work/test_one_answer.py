@@ -175,9 +175,9 @@ def check_what_is_asked(play: Play) -> None:
 
     harness.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
     reply = harness.list_reply_texts("ECOYSTEM#236")[-1]
-    assert numbers(reply.partition("\n")[0], "ready", "taken", "blocked", "on hold") == counts, (
-        "reply"
-    )
+    assert (
+        numbers(reply.partition("\n")[0], "ready", "in progress", "blocked", "on hold") == counts
+    ), "reply"
     assert in_text(reply, "\n", r"\d+\.") == ready, "reply"
 
     told = harness.call("ada", tools.Ready(plan))["counts"]

@@ -151,7 +151,7 @@ def _print_result(
         print_safe_text(EMPTY_ROSTER_MESSAGE)
     elif not result["ready"]:
         print_safe_text(
-            f"No work{scope} is ready: `ecos ready` shows how much is taken or blocked."
+            f"No work{scope} is ready: `ecos ready` shows how much is in progress or blocked."
         )
     else:
         for block in render(result, format_count(result["ready"], "ready item") + scope):

@@ -186,7 +186,10 @@ def _print_ready_tables(result: ToolResult) -> None:
     print_safe_text(_format_counts(result))
     ready = [(row["item"], _format_title(row), _format_rank_reason(row)) for row in result["ready"]]
     taken = [(row["item"], _format_status({**row, "item": ""})) for row in result["taken"]]
-    for name, header, rows in (("ready", ("title", "why"), ready), ("taken", ("taken",), taken)):
+    for name, header, rows in (
+        ("ready", ("title", "why"), ready),
+        ("taken", ("in progress",), taken),
+    ):
         if rows:
             print_safe_text("")
             show_table(("item", *header), rows)
@@ -194,8 +197,13 @@ def _print_ready_tables(result: ToolResult) -> None:
             print_safe_text(f"… and {omitted} more (--limit)")
 
 
+def _name_status(key: str) -> str:
+    """Return the words that people read for a key of the counts of ``ready``."""
+    return "in progress" if key == "taken" else key.replace("_", " ")
+
+
 def _format_counts(result: ToolResult) -> str:
-    counts = (f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+    counts = (f"{count} {_name_status(key)}" for key, count in result["counts"].items())
     return ", ".join(counts) + (f". {result['message']}" if "message" in result else "")
 
 
@@ -204,7 +212,7 @@ def _render_ready(result: ToolResult) -> Iterator[str]:
     yield _format_counts(result)
     for name, format_row in (("ready", _format_ranked_item), ("taken", _format_status)):
         if result[name]:
-            yield f"\n{name.capitalize()}"
+            yield f"\n{_name_status(name).capitalize()}"
             yield from (f"  {format_row(row)}" for row in result[name])
         if omitted := result["counts"][name] - len(result[name]):
             yield f"  … and {omitted} more (--limit)"
