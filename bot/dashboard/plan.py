@@ -16,7 +16,7 @@ from bot.state.feature_tables.claims import find_taken_reason
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.endings import get_end_reason
-from bot.work.plan import find_contained_work
+from bot.work.plan import find_contained_work, is_finished_plan
 from bot.work.reasons import ReasonKind, Status
 from bot.work.texts import serialize_status
 
@@ -89,6 +89,7 @@ class PlanPresenter:
             "item": self.viewer.describe_item(self.master),
             "path": self.path,
             **rollup.count_by_status(),
+            "can_be_closed": is_finished_plan(self.master, self.audience.work),
             "longest_wait": self.build_row(rollup.waits[0].item) if rollup.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
             "forecast": asdict(prediction) | dates,

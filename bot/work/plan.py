@@ -263,6 +263,18 @@ def can_be_closed(plan: IssueId, work: WorkModel) -> bool:
     )
 
 
+def is_finished_plan(item: IssueId, work: WorkModel) -> bool:
+    """Return whether ``item`` is a master issue that is "in progress" only because nobody has closed it yet.
+
+    People are told that it can be closed, in place of that status.
+    """
+    return (
+        item in work.masters
+        and work.get_status(item) is Status.IN_PROGRESS
+        and can_be_closed(item, work)
+    )
+
+
 def combine_final_statuses(items: tuple[IssueId, ...], work: WorkModel) -> Status | None:
     """Return how a piece of work that consists of ``items`` ended, or None while any of them is open.
 

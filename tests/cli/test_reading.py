@@ -69,7 +69,7 @@ def test_status_counts_items_links_and_imported_repositories(ecos: Ecos) -> None
 def test_item_status_lists_links_and_only_why_command_shows_their_evidence(
     ecos: Ecos, name: str
 ) -> None:
-    told = ecos("status", name)
+    told = ecos("status", name, "--all")
 
     assert told.code == 0
     assert "depends on FLUENCE#20 `Streams` · open" in told.out

@@ -65,7 +65,7 @@ def test_help_is_coloured_unless_no_color_is_set(folder: Path) -> None:
 
 
 def test_piped_status_prints_plain_summary_and_plan_progress_in_fixed_order(ecos: Ecos) -> None:
-    everything, plan = ecos("status").out, ecos("status", "docs#3").out
+    everything, plan = ecos("status").out, ecos("status", "docs#3", "--all").out
 
     assert re.search(r"(?s)^ecos knows .*\n  batched .*\n  as of .*\nPlans .*docs#3", everything)
     assert re.search(r"(?s)^  docs#3 [^\n]*\n +[█░]{10}.*\ndocs#3 `.*as of entry \d+\n$", plan)
@@ -85,6 +85,7 @@ def test_large_plan_is_truncated_to_screen_height_with_rows_of_each_open_status(
         for key in (*sizes, "tasks", "dropped")
     }
     counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0}
+    item |= {"status": "in progress", "can_be_closed": False}
 
     plan = {"total": 452, "activity": "live", "state": "open", "work": work, "indirect": True}
 
@@ -104,6 +105,7 @@ def test_plan_without_open_work_shows_its_finished_work(
     work = {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "tasks", "dropped")}
     work["done"] = [item | {"title": "Store harvests", "status": "done", "reasons": []}] * 3
     counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0}
+    item |= {"status": "in progress", "can_be_closed": True}
     plan = {"total": 3, "activity": "live", "state": "open", "work": work, "indirect": False}
 
     screen.show_roll_up(item | counts | plan, whole=False)
@@ -189,6 +191,7 @@ def test_open_task_is_not_shown_as_done_when_ticked_task_has_same_title(
     }
     work |= {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "dropped")}
     plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
+    plan |= {"status": "in progress", "can_be_closed": False}
     counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0}
 
     screen.show_roll_up(

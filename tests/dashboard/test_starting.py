@@ -160,6 +160,26 @@ def test_split_button_reports_nothing_to_propose_when_no_open_task_lacks_an_issu
     assert "Nothing to propose" in anna.html(page)
 
 
+def test_finished_plan_says_that_it_can_be_closed_and_offers_no_split():
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    pages = (path_of("WAZAA#29"), path_of("WAZAA#29", "masters"))
+    harness.rewrite("anna", "WAZAA#29", "- [x] Add a cart\n- [x] Add a search")
+    harness.settle()
+
+    for page in (*pages, "/", "/search?q=WAZAA%2329"):
+        html = anna.html(page)
+        assert "can be closed" in html, page
+        assert "is-in-progress" not in html, page
+        assert "/actions/split" not in html, page
+    assert anna.json(pages[0])["status"] == "in progress"
+
+    harness.rewrite("anna", "WAZAA#29", "- [x] Add a cart\n- [ ] Add a search")
+    harness.settle()
+    assert "can be closed" not in anna.html(pages[0])
+    assert "/actions/split" in anna.html(pages[0])
+
+
 def test_issue_filed_with_a_personal_token_is_shown_as_opened_by_ecos():
     harness = start_polling()
     harness.rewrite("anna", harness.plan, "- [ ] Load tests")

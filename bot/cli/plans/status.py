@@ -77,7 +77,6 @@ def status_command(
     On a terminal, a plan shows as much of its open work as fits on the screen; a pipe always gets all of it. The
     command works whether the bot runs or not.
     """
-    show_all = everything or not is_stdout_terminal()
     with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:
         report = None if at else fetch_bot_report(environment)
         staleness = find_staleness(report, ledger.state)
@@ -87,7 +86,7 @@ def status_command(
                     _build_item_json(ledger, ledger.resolve_item(item)) | {"stale": staleness}
                 )
             else:
-                _show_item(ledger, ledger.resolve_item(item), show_all)
+                _show_item(ledger, ledger.resolve_item(item), everything)
                 for wait in _describe_next_round(ledger, ledger.resolve_item(item)):
                     print_safe_text(wait)
                 warn_if_stale(staleness)
@@ -99,6 +98,7 @@ def status_command(
             )
             return
         first, *rows = _render_overview(build_overview(ledger.state), ledger, report)
+        show_all = everything or not is_stdout_terminal()
         shown = (line for line, is_notable in rows if show_all or is_notable)
         print_safe_text("\n".join((first[0], *shown)))
         show_plans(_build_plan_report(ledger).list_plans(), unfold=everything)

@@ -55,7 +55,7 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
             raise UserMistake(
                 f"the log holds no delivery, action, draft or cause {subject!r}. "
                 "A delivery's GUID is shown in the App's settings on GitHub, under Advanced; an action's id where "
-                "`ecos why` tells its delivery, and while it is to be done in `ecos status ITEM`; an item is "
+                "`ecos why` tells its delivery, and while it is to be done in `ecos status ITEM --all`; an item is "
                 "written as REPO#12."
             )
         events = read_cause_events(cause, ledger.history)

@@ -32,6 +32,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref, list_parked_causes
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
+from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import Status
 from bot.work.texts import serialize_status
@@ -221,6 +222,7 @@ class PlanReport:
         return {
             **self._describe_item(item),
             **PlanSummary(item, self._audience).count_by_status(),
+            "can_be_closed": is_finished_plan(item, self._audience.work),
             "activity": activity.liveness.value,
             "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
         }
@@ -240,7 +242,10 @@ class PlanReport:
 
     def _describe_item_in_progress(self, item: IssueId) -> Data:
         holder = find_taken_reason(item, self._state)
-        return self._describe_item(item) | {"by": holder.by if holder else ""}
+        return self._describe_item(item) | {
+            "by": holder.by if holder else "",
+            "can_be_closed": is_finished_plan(item, self._audience.work),
+        }
 
     def _describe_ended_pieces(self, pieces: Iterable[Sequence[IssueId]]) -> list[Data]:
         """Describe each done or dropped piece of a plan by its first item."""

@@ -20,6 +20,7 @@ from bot.cli.scan.report import Data
 from bot.features.plan_finder.facts import ListGapReason
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import PlanLiveness
+from bot.work.reasons import Status
 
 Row = tuple[str | Text, ...]
 MAX_PLANS_SHOWN = 12
@@ -37,6 +38,7 @@ _OPEN_GROUP_LABELS = {
     key: words for key, words in _GROUP_LABELS if key in ("waiting", "in_progress", "ready")
 }
 _TABLE_GROUP_ORDER = ("in_progress", "waiting", "ready", "on_hold", "tasks", "done", "dropped")
+_FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
     "scan. A bot or an agent would not act on them."
@@ -92,7 +94,7 @@ def show_plans(plans: list[Data], *, unfold: bool) -> None:
         (
             _build_item_link(plan),
             plan["title"],
-            _render_bar(plan) + (" dormant" if plan["activity"] == PlanLiveness.DORMANT else ""),
+            _render_table_progress(plan),
             *(str(plan[key] or "") for key in _OPEN_GROUP_LABELS),
         )
         for plan in listed
@@ -101,6 +103,15 @@ def show_plans(plans: list[Data], *, unfold: bool) -> None:
     print_table(("item", "title", "done", *_OPEN_GROUP_LABELS.values()), rows)
     if not unfold and (folded := _summarize_idle_plans(plans)):
         show_note(folded, err=False)
+
+
+def _render_table_progress(plan: Data) -> Text:
+    """Return a plan's progress bar for the table of all plans, with a remark if it is finished or dormant."""
+    if plan["can_be_closed"]:
+        return _render_bar(plan) + " can be closed"
+    if plan["activity"] == PlanLiveness.DORMANT:
+        return _render_bar(plan) + " dormant"
+    return _render_bar(plan)
 
 
 def _select_plans(plans: list[Data], *, unfold: bool) -> list[Data]:
@@ -133,7 +144,10 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     work = plan["work"]
     title = Text.assemble(_build_item_link(plan), "  ", (_sanitize_line(plan["title"]), "bold"))
     output.print(title, no_wrap=not whole, overflow="ellipsis")
-    output.print(Text.assemble(_render_progress(plan), "\n"))
+    output.print(_render_progress(plan))
+    if own_status := _describe_own_status(plan):
+        output.print(Text(own_status))
+    output.print()
     open_keys = _TABLE_GROUP_ORDER[: _TABLE_GROUP_ORDER.index("done")]
     has_open_work = any(work[key] for key in open_keys)
     keys = open_keys if has_open_work and not whole else _TABLE_GROUP_ORDER
@@ -151,6 +165,20 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
             f"\n{hidden_count} more: {get_program_name()} status '{_strip_owner(plan['item'])}' --all",
             style="dim",
         )
+
+
+def _describe_own_status(plan: Data) -> str:
+    """Return a sentence about the plan's own issue if it can be closed, is blocked or is on hold."""
+    if plan["can_be_closed"]:
+        return _FINISHED_PLAN_NOTE
+    if plan["status"] in (Status.BLOCKED, Status.ON_HOLD):
+        return _sanitize_line(f"It is {plan['status']}: {_join_reasons(plan)}.")
+    return ""
+
+
+def _join_reasons(entry: Data) -> str:
+    """Return why an item has its status, or that it can be closed if it is a finished plan."""
+    return _FINISHED_PLAN_NOTE if entry.get("can_be_closed") else "; ".join(entry["reasons"])
 
 
 def _select_rows_that_fit(groups: list[list[Row]], max_rows: int) -> list[Row]:
@@ -171,7 +199,7 @@ def _select_rows_that_fit(groups: list[list[Row]], max_rows: int) -> list[Row]:
 def _build_work_row(entry: Data, *, ticked: bool) -> Row:
     if "item" not in entry:
         return ("done" if ticked else "no issue", "", entry["title"], "")
-    reasons = "; ".join(entry["reasons"]).replace("`", "")
+    reasons = _join_reasons(entry).replace("`", "")
     return (entry["status"].replace("_", " "), _build_item_link(entry), entry["title"], reasons)
 
 
@@ -196,13 +224,15 @@ def _print_lines(render_lines: Callable[[int | None], Iterator[Text]]) -> None:
 
 def _render_roll_up(plan: Data, width: int | None) -> Iterator[Text]:
     yield from _render_plan(plan, width)
+    if own_status := _describe_own_status(plan):
+        yield Text(f"    {own_status}")
     for key, label in (*_GROUP_LABELS, ("done", "done")):
         if rows := plan["work"][key]:
             yield _render_heading(label.capitalize(), str(len(rows)))
         for entry in rows:
             yield _render_title_line(entry, width)
             if "url" in entry and key != "done":
-                yield _render_url_line(entry, "; ".join(entry["reasons"]))
+                yield _render_url_line(entry, _join_reasons(entry))
 
 
 def _render_scan_summary(data: Data, width: int | None) -> Iterator[Text]:
@@ -253,6 +283,8 @@ def _render_plan_list(
     listed = _select_plans(plans, unfold=unfold)
     for plan in listed[:max_plans]:
         yield from _render_plan(plan, width)
+        if plan["can_be_closed"]:
+            yield Text(f"    {_FINISHED_PLAN_NOTE}")
     if listed[max_plans:]:
         yield Text(f"  … and {len(listed) - max_plans} more: --web and --json have all", "dim")
     if not unfold and (folded := _summarize_idle_plans(plans)):

@@ -29,6 +29,7 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
+from bot.work.plan import is_finished_plan
 from bot.work.reasons import Status
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
@@ -62,6 +63,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
         "status": standing.status.value,
         "reasons": [strip_markdown(reason) for reason in reasons],
         "is_plan": item in work.masters,
+        "can_be_closed": is_finished_plan(item, work),
         "buttons": buttons | {"run": buttons["run"] or is_withdrawn},
         "base_fails": runs_alone and is_base_failing(item.repo, parts.state),
         "requested": is_requested and not is_withdrawn,

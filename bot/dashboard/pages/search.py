@@ -19,6 +19,7 @@ from bot.dashboard.titles import TitleCache
 from bot.dashboard.translation import message
 from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import IssueId, ItemKind, ItemState
+from bot.work.plan import is_finished_plan
 
 
 async def show_search(viewer: Viewer, request: Request) -> PageData:
@@ -95,6 +96,7 @@ def _build_result_row(item: IssueId, viewer: Viewer) -> PageData:
     return {
         "item": described,
         "status": audience.work.get_status(item).value,
+        "can_be_closed": is_finished_plan(item, audience.work),
         "pull": snapshot.kind is ItemKind.PULL_REQUEST,
         "plan": f"/masters/{described['repository']}/{item.number}" if is_plan else None,
         "by": taken_by.by if taken_by and taken_by.by else None,

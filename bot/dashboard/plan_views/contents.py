@@ -15,7 +15,13 @@ from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage, find_taken_reason
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
-from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_pull_request
+from bot.work.plan import (
+    PlanProgress,
+    compute_progress,
+    has_own_work_items,
+    is_finished_plan,
+    is_pull_request,
+)
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.texts import render_reason
 
@@ -126,6 +132,7 @@ class PlanContents:
         return {
             "item": viewer.describe_item(part),
             "status": self.work.get_status(part).value,
+            "can_be_closed": is_finished_plan(part, self.work),
             "by": f"@{state.items[part].author.login}"
             if is_open_pull
             else taken_by.by

@@ -13,6 +13,7 @@ from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import is_run_requested
 from bot.vocabulary import IssueId, Permission, RepoId
+from bot.work.plan import is_finished_plan
 from bot.work.reasons import Status
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
@@ -73,9 +74,10 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         OPEN_DRAFTS.of(state)[name] for name in splits if OPEN_DRAFTS.of(state)[name].body is None
     ]
     is_splitting = bool(unwritten)
+    is_finished = is_finished_plan(item, viewer.audience.work)
     return {
         "track": may_act and item not in viewer.audience.work.masters,
-        "split": may_act and not (proposed or is_splitting),
+        "split": may_act and not (proposed or is_splitting or is_finished),
         "run": has_work_to_run and await may_start_agents(viewer, item.repo),
         "together": await get_together_choice(viewer, item),
         "splitting": is_splitting,

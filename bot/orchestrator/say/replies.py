@@ -59,7 +59,7 @@ from bot.text.relations import list_canonical_relation_words
 from bot.text.templates import Markdown
 from bot.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.work.endings import get_end_reason
-from bot.work.plan import compute_progress
+from bot.work.plan import compute_progress, is_finished_plan
 from bot.work.reasons import ReasonKind
 from bot.work.references import BlockerReference
 from bot.work.texts import describe_why_reference_is_unresolved, render_reasons, render_status
@@ -235,6 +235,8 @@ def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
     standing = audience.work.explain_status(item)
     language = audience.language
     work_progress = compute_progress(item, audience.work)
+    if is_finished_plan(item, audience.work):
+        return TEXTS[language].finished_plan(total=work_progress.total)
     shows_total = work_progress.items or item in audience.work.masters
     reasons = standing.reasons
     if not _may_quote_references(audience):
