@@ -177,9 +177,7 @@ class OperatorHandlers:
     async def run_command(self, _: Caller, line: types.CommandLine) -> ActResult:
         """Write a command from the terminal into the log, wait for the decision, and return the reply."""
         cause = f"terminal:{uuid.uuid4()}"
-        answer = asyncio.create_task(
-            self.replica.shell.wait_for_answer(cause, fails_if_parked=True)
-        )
+        answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
         proposal = codec.encode_as_proposal(
             Received(TerminalCommandSubmitted(line.operator, line.words)), cause
         )

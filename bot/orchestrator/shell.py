@@ -42,7 +42,6 @@ class Shell:
         self._context = context
         self._leader = leader
         self._answer_futures: dict[str, asyncio.Future[tuple[Message, ...]]] = {}
-        self._causes_that_fail_if_parked: set[str] = set()
         self._pending_leadership: tuple[Fence, Index] | None = None
         context.on_clock_set_back = lambda: context.scheduler.call_soon(
             self._restart_after_clock_set_back
@@ -120,23 +119,17 @@ class Shell:
         self._context.active_since = self._context.now
         self.run_due_timers()
 
-    async def wait_for_answer(
-        self, cause: str, *, fails_if_parked: bool = False
-    ) -> tuple[Message, ...]:
-        """Wait for the reply to the terminal's command ``cause``, and return it. Start to wait before the
-        command is proposed.
+    async def wait_for_answer(self, cause: str) -> tuple[Message, ...]:
+        """Wait for the reply to the command or call ``cause``, and return it. Start to wait before it is proposed.
 
-        With ``fails_if_parked``, raises UserMistake as soon as the command is parked. That is for a person.
-        A caller that retries by itself would only have one call after another parked.
+        Raises UserMistake as soon as it is parked. That is no Outage, since a caller that then retries by
+        itself would only have one call after another parked.
         """
         future = self._answer_futures.setdefault(cause, asyncio.get_running_loop().create_future())
-        if fails_if_parked:
-            self._causes_that_fail_if_parked.add(cause)
         try:
             return await future
         finally:
             self._answer_futures.pop(cause, None)
-            self._causes_that_fail_if_parked.discard(cause)
 
     async def _follow_log(self, after: Index) -> None:
         async for batch in self._context.tail(after):
@@ -146,24 +139,24 @@ class Shell:
             self._start_leading_if_caught_up()
 
     def _apply_entry(self, committed: CommittedEntry) -> None:
-        """Fold one committed entry, and pass it on to a waiting terminal and to the leader's workers."""
+        """Fold one committed entry, and pass it on to a waiting caller and to the leader's workers."""
         payload = self._context.apply_entry(committed)
         if self._answer_futures and isinstance(payload, Decided):
             self._deliver_terminal_answer(payload)
-        if isinstance(payload, Parked) and payload.cause in self._causes_that_fail_if_parked:
-            self._report_parked_command(payload.cause)
+        if isinstance(payload, Parked) and payload.cause in self._answer_futures:
+            self._report_parked_request(payload.cause)
         if self.is_leading:
             self._leader.handle_entry(payload, committed.entry.key)
 
-    def _report_parked_command(self, cause: str) -> None:
-        """Tell the waiting terminal that its command was parked, if the parking took effect."""
+    def _report_parked_request(self, cause: str) -> None:
+        """Tell the waiting caller that its request was parked, if the parking took effect."""
         future = self._answer_futures[cause]
         waiting = self._context.state.waiting.get(cause)
         if future.done() or waiting is None or waiting.parked is None:
             return
         future.set_exception(
             UserMistake(
-                f"ecos could not handle this command ({waiting.parked}), so it did nothing and has parked it. "
+                f"ecos could not handle this request ({waiting.parked}), so it did nothing and has parked it. "
                 f"`ecos parked retry {cause}` tries it again, and `ecos parked drop {cause}` gives it up."
             )
         )

@@ -7,6 +7,7 @@ but the requests that it had already sent still arrive.
 import asyncio
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from heapq import heappop, heappush
@@ -15,6 +16,7 @@ from typing import Self
 
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
+from bot.errors import UserMistake
 from bot.github.limits import RateLimits as Allowance
 from bot.github.own.attribution import AuthorRewriter
 from bot.github.own.authorship import AuthorshipResolver
@@ -406,8 +408,9 @@ class SimulatedProcess:
         self.replica.shell.lead(fence, self._tail.head_index)
 
     async def _record_answer_to_cause(self, cause: str) -> None:
-        """Wait for the replica's answer to ``cause``, and store it for the test."""
-        self._virtual_replica.told[cause] = await self.replica.shell.wait_for_answer(cause)
+        """Wait for the replica's answer to ``cause``, and store it for the test. A parked cause has none."""
+        with suppress(UserMistake):
+            self._virtual_replica.told[cause] = await self.replica.shell.wait_for_answer(cause)
 
     async def _deliver_to_endpoint(self, webhook: Webhook) -> None:
         """Pass a webhook to the endpoint, and report the HTTP status to the simulated GitHub."""

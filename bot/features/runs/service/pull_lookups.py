@@ -6,7 +6,7 @@ from contextlib import suppress
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.backoff import compute_backoff
-from bot.errors import Outage
+from bot.errors import Outage, UserMistake
 from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.runs.branches import fetch_pull_from_github, get_head_branch_name
 from bot.record.fact import ItemObserved
@@ -123,7 +123,8 @@ class ConflictPoller:
         github_pull = await fetch_pull_from_github(caller.access.github.send, pull, caller.state)
         if github_pull is None or github_pull.mergeable is None or github_pull.head is None:
             return
-        with suppress(Outage):  # A later poll asks again.
+        # A later poll asks again. A parked report must not fail the runner's request for work.
+        with suppress(Outage, UserMistake):
             if not github_pull.mergeable:
                 await self._calls.submit_and_await_decision(
                     ConflictSeen(pull, github_pull.head.sha)
