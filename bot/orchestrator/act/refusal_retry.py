@@ -9,6 +9,7 @@ from hashlib import sha256
 
 from bot.github.writes.task import GivenUp, WritePerformed, WriteTask
 from bot.orchestrator.act.write_table import get_write_kind
+from bot.record.action import DesiredStateAction
 from bot.record.payload import PermanentWriteRefusal
 from bot.state.fold import refusals
 from bot.state.model import State
@@ -58,7 +59,9 @@ def _hash_refusal_grounds(task: WriteTask, state: State, status: int) -> str:
         snapshot = state.items.get(action.item)
         grounds += [snapshot and snapshot.updated_at]
     if status == _INVALID_CONTENT_STATUS:
-        grounds += [task.text, task.plan]
+        # A write that happens once is never retried, and its plan may hold functions or the whole state.
+        plan = task.plan if isinstance(action, DesiredStateAction) else None
+        grounds += [task.text, plan]
     return sha256(repr(grounds).encode()).hexdigest()[:16]
 
 
