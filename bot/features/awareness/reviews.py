@@ -90,7 +90,7 @@ def _find_growing_pulls(pulls: Iterable[IssueId], work: OpenWork) -> set[IssueId
     members = JOINT_RUN_MEMBERS.of(state)
     if not members:
         return set()
-    advancing_plans = find_advancing_joint_plans(work.model)
+    advancing_plans = find_advancing_joint_plans(work.model, work.audience.now)
     growing = set()
     for pull in pulls:
         # ecos may read a new pull request before its runner reports which issue has joined it.

@@ -5,7 +5,7 @@ from bot.features.runs.joint_rules import find_joint_wait_reason
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.claims import find_taken_reason
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
-from bot.vocabulary import Duration, IssueId
+from bot.vocabulary import Duration, Instant, IssueId
 from bot.work.joint import (
     can_begin_in_joint_run,
     list_unmerged_prerequisites,
@@ -17,15 +17,21 @@ MAX_IDLE_TIME = Duration(15 * 60_000)
 """If a joint run has no attempt for this long, something keeps its runners from going on, such as a limit."""
 
 
-def find_advancing_joint_plans(work: WorkModel) -> set[IssueId]:
-    """Return the plans in whose joint run an issue that ``work`` sees is running, or can begin without a person."""
+def find_advancing_joint_plans(work: WorkModel, now: Instant | None) -> set[IssueId]:
+    """Return the plans in whose joint run an issue that ``work`` sees is running, or can begin without a person.
+
+    ``now`` is None for a reader of the ledger. It cannot tell how long a run has been idle, so only running
+    issues count for it.
+    """
     state = work.state
     running = {
         member.plan
         for issue, member in JOINT_RUN_MEMBERS.of(state).items()
         if member.pull is None and work.sees(issue.repo) and is_claimed_by_runner(issue, state)
     }
-    recently_active = _find_recently_active_plans(work)
+    if now is None:
+        return running
+    recently_active = _find_recently_active_plans(work, now)
     return running | {
         plan
         for issue, plan in map_issues_to_joint_plans(work).items()
@@ -35,7 +41,7 @@ def find_advancing_joint_plans(work: WorkModel) -> set[IssueId]:
     }
 
 
-def _find_recently_active_plans(work: WorkModel) -> set[IssueId]:
+def _find_recently_active_plans(work: WorkModel, now: Instant) -> set[IssueId]:
     """Return the plans whose joint run had an attempt within ``MAX_IDLE_TIME``."""
     plans = set()
     for issue, member in JOINT_RUN_MEMBERS.of(work.state).items():
@@ -43,7 +49,7 @@ def _find_recently_active_plans(work: WorkModel) -> set[IssueId]:
         if run is None or not run.attempts or not work.sees(issue.repo):
             continue
         ended = run.attempts[-1].ended
-        if ended is None or work.now - ended < MAX_IDLE_TIME:
+        if ended is None or now - ended < MAX_IDLE_TIME:
             plans.add(member.plan)
     return plans
 

@@ -1,5 +1,6 @@
 """The pull requests of a joint run wait for a review only when no further issue can join without a person."""
 
+from bot.cli.client.ledger import LedgerView
 from bot.features.awareness.needs import Wait, list_needs
 from bot.features.runs.joint_progress import MAX_IDLE_TIME
 from bot.lab.sandbox import acts
@@ -58,9 +59,24 @@ def test_review_is_asked_for_if_no_runner_begins_the_remaining_issue():
     assert pull not in list_reviews(harness)
 
     harness.wait(MAX_IDLE_TIME + MINUTE)
-    harness.open("anna", WEB, "Something else", "")
 
     assert pull in list_reviews(harness)
+
+
+def test_reader_of_the_ledger_asks_for_the_review_although_no_later_entry_is_written():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    pull = harness.id(harness.join(harness.job()))
+    harness.settle()
+
+    def list_needed_items():
+        audience = LedgerView(harness.history, harness.state).build_audience()
+        return [entry.item for entry in list_needs(audience)]
+
+    assert pull in list_needed_items(), "the runner may have stopped long ago"
+    harness.job()
+    assert pull not in list_needed_items(), "the second issue is running"
 
 
 def test_sub_plan_whose_parts_have_all_joined_does_not_delay_the_review():
