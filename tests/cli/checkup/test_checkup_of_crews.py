@@ -2,8 +2,8 @@
 
 import os
 import re
-import sys
 import tomllib
+import venv
 from dataclasses import replace
 from pathlib import Path
 
@@ -75,9 +75,17 @@ def test_doctor_reports_crew_interpreter_that_cannot_be_executed(tmp_path: Path)
     assert "does not answer" in told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(file))["interpreter"]
 
 
-def test_doctor_reports_whether_real_interpreter_has_crewai() -> None:
-    line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=sys.executable)["interpreter"]
-    assert "has no CrewAI" in line or "has CrewAI" in line
+def test_doctor_names_install_command_for_real_interpreter_without_crewai(tmp_path: Path) -> None:
+    venv.create(tmp_path, symlinks=True)
+    python = tmp_path / "bin/python"
+
+    line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(python))["interpreter"]
+
+    assert line == (
+        f"warn {python} has no CrewAI, so drafts are made without a model. "
+        "CrewAI is missing in ECOS_CREW_PYTHON: "
+        f"run `{python} -m pip install 'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'`"
+    )
 
 
 def test_supported_crewai_version_range_matches_pyproject() -> None:
