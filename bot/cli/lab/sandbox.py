@@ -28,6 +28,7 @@ from bot.lab.sandbox import shell
 from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.stories.ecosystem import shift_dates
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.wire import Webhook
@@ -159,13 +160,20 @@ def _build_initial_store(story: Story, options: Options) -> Store:
         raise Misconfigured(
             f"--data: {get_app_key_path(options.data)} is no private key: delete it"
         ) from None
-    store = seed(replace(story, starts=wall_clock()), Identity(files.APP_ID, public_key, secret))
+    store = seed(_move_story_to_today(story), Identity(files.APP_ID, public_key, secret))
     persons = (owner for owner in story.ecosystem.owners if not owner.organization)
     logins = [*(user.login for user in story.ecosystem.users), *(owner.login for owner in persons)]
     tokens = files.load_or_create_tokens(options.data, logins)
     users_by_token = {token: store.logins[login.casefold()] for token, login in tokens.items()}
     installations = store.installations if options.app else Map()
     return replace(store, user_tokens=Map(users_by_token), installations=installations)
+
+
+def _move_story_to_today(story: Story) -> Story:
+    """Return ``story`` beginning now, with its items as old as they are at its first act, if it has acts."""
+    now = wall_clock()
+    offset = now - story.starts if story.acts else 0
+    return replace(story, starts=now, ecosystem=shift_dates(story.ecosystem, offset))
 
 
 def _render_instructions(sandbox: shell.Sandbox, options: Options) -> Iterator[str]:

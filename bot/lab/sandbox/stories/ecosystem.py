@@ -82,6 +82,25 @@ class Ecosystem:
     repositories: tuple[SeedRepository, ...]
 
 
+def shift_dates(ecosystem: Ecosystem, offset: int) -> Ecosystem:
+    """Return ``ecosystem`` with the dates of all items and comments ``offset`` milliseconds later."""
+
+    def shift_item(item: SeedItem) -> SeedItem:
+        comments = (replace(comment, at=Instant(comment.at + offset)) for comment in item.comments)
+        return replace(
+            item,
+            opened=None if item.opened is None else Instant(item.opened + offset),
+            closed=None if item.closed is None else Instant(item.closed + offset),
+            comments=tuple(comments),
+        )
+
+    repositories = (
+        replace(repository, items=tuple(map(shift_item, repository.items)))
+        for repository in ecosystem.repositories
+    )
+    return replace(ecosystem, repositories=tuple(repositories))
+
+
 def read_ecosystem(one: Table) -> Ecosystem:
     """Raises Misconfigured naming file and line."""
     one.allow(("app", "owners", "repositories"), ("users",))
