@@ -62,6 +62,7 @@ LIMIT_IN_SECONDS = (
 )
 LIMITS_IN_SECONDS = {
     "tests/features/drafts/research/test_services.py": "its server never answers, so the limit always ends the request",
+    "tests/api/test_parked_command.py": "a minute of virtual time",
     "tests/api/test_slow_clients.py": "the test moves the clock, for clients that never go on",
     "tests/cluster/etcd_group.py": "an hour",
     "tests/cluster/test_etcd.py": "the disk hangs, so the leader always has to step down",
