@@ -149,7 +149,7 @@ def test_serve_tells_its_doubts_in_plain_lines_on_a_terminal_and_as_json_in_a_pi
 ):
     environment = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     environment["ECOS_ECOSYTEM"] = "ecosystem.yml"
-    doubt = "ECOS_ECOSYTEM is no setting, so it is not read: do you mean ECOS_ECOSYSTEM?"
+    doubt = "is no setting, so it is not read: do you mean ECOS_ECOSYSTEM?"
 
     async def serve(*_):
         structlog.get_logger().info("leading", term=1)
@@ -157,9 +157,11 @@ def test_serve_tells_its_doubts_in_plain_lines_on_a_terminal_and_as_json_in_a_pi
     monkeypatch.setattr("bot.cli.admin.serve._serve_until_stopped", serve)
 
     main(["serve"], environment)
-    piped = [json.loads(line)["event"] for line in capsys.readouterr().err.splitlines()]
+    piped = [json.loads(line) for line in capsys.readouterr().err.splitlines()]
     monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
     main(["serve"], environment)
 
-    assert re.fullmatch(rf"\d\d:\d\d:\d\d  {re.escape(doubt)}\n", capsys.readouterr().err)
-    assert piped == [doubt, "leading"]
+    on_terminal = capsys.readouterr().err
+    assert re.fullmatch(rf"\d\d:\d\d:\d\d  ECOS_ECOSYTEM: {re.escape(doubt)}\n", on_terminal)
+    assert [line["event"] for line in piped] == ["ECOS_ECOSYTEM", "leading"]
+    assert piped[0]["doubt"] == doubt

@@ -97,10 +97,10 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
     for name, advice in find_misspelt_variables(environment):
-        log.warning("%s %s", name, advice)
+        log.warning(name, doubt=advice)
     if settings.policy:
         for doubt in find_policy_warnings(settings.policy):
-            log.warning("ECOS_ECOSYSTEM: %s", doubt)
+            log.warning("ECOS_ECOSYSTEM", doubt=doubt)
     return settings
 
 

@@ -69,13 +69,19 @@ def configure_logs_for_person(redaction: SecretRedactor, *hidden_events: str) ->
 
 
 def _render_plain_line(_: WrappedLogger, __: str, event: EventDict) -> str:
-    """Render the local time and the message, followed by the other fields and by any traceback."""
+    """Render the local time and the message, followed by the other fields and by any traceback.
+
+    A warning about a setting has the setting's name as its event, and its words in the field ``doubt``.
+    """
+    message = str(event.get("event", ""))
+    if "doubt" in event:
+        message += f": {event['doubt']}"
     fields = [
         f"{name}={value!r}"
         for name, value in event.items()
-        if name not in ("event", "level", "timestamp", "trace", "exception")
+        if name not in ("event", "doubt", "level", "timestamp", "trace", "exception")
     ]
-    line = "  ".join([time.strftime("%H:%M:%S"), str(event.get("event", "")), *fields])
+    line = "  ".join([time.strftime("%H:%M:%S"), message, *fields])
     traceback_lines = str(event.get("exception", "")).splitlines()
     return "\n".join(map(replace_hidden_characters, [line, *traceback_lines]))
 
