@@ -12,6 +12,7 @@ from pathlib import Path
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.loopback import fetch_readiness_checks
 from bot.cli.output.formatting import format_count
+from bot.cli.up.agent import NO_AGENT
 from bot.config.crews import KEY_FILE_VARIABLE
 from bot.config.folder import find_ledger_to_read, list_private_files
 from bot.config.settings import find_misspelt_variables, read_settings
@@ -21,6 +22,7 @@ from bot.config.variables import (
     VARIABLES,
     get_data_dir,
 )
+from bot.crews.settings import EXTRACTIVE
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_private_key
 from bot.log.reader import LedgerReader
@@ -44,6 +46,8 @@ _VALID_SETTINGS = {
     "ECOS_WEBHOOK_SECRET": "a secret",
 }
 """Valid stand-ins for the required settings, so that one variable can be tested at a time."""
+_CHOICES_OF_NONE = (("ECOS_LLM", EXTRACTIVE), ("ECOS_AGENT", NO_AGENT))
+"""The variables and values which say that the user chose no model, or no agent."""
 
 
 def check_settings(
@@ -81,6 +85,8 @@ def check_settings(
                 if set_variables
                 else report_ok(PRIVATE_KEY_VARIABLE, f"not set: {key_rule}")
             )
+        elif (name, environment.get(name, "").strip()) in _CHOICES_OF_NONE:
+            yield report_ok(name, "none")
         elif fault is None:
             yield report_ok(name, "set" if set_variables else "default")
         else:

@@ -189,6 +189,21 @@ def test_doctor_reports_invalid_setting_once_with_its_fix(
     assert line.count(f"{name}:") == 1
 
 
+@pytest.mark.parametrize(
+    ("name", "value", "shown"),
+    [
+        ("ECOS_LLM", "extractive", "none"),
+        ("ECOS_LLM", "openai/any", "set"),
+        ("ECOS_AGENT", "none", "none"),
+        ("ECOS_AGENT", "kilo", "set"),
+    ],
+)
+def test_doctor_says_none_if_no_model_or_no_agent_was_chosen(name, value, shown) -> None:
+    findings = [str(finding) for finding in check_settings({name: value}, running=False)]
+
+    assert f"ok     {name}: {shown}" in findings
+
+
 def test_doctor_rejects_setting_both_private_key_and_key_path() -> None:
     both = {"ECOS_PRIVATE_KEY": "a", "ECOS_PRIVATE_KEY_PATH": "b"}
 
