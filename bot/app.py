@@ -31,6 +31,7 @@ from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
+from bot.crews.settings import EXTRACTIVE
 from bot.errors import Misconfigured
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import WorkerRoster
@@ -189,6 +190,13 @@ def _build_loop_limits(
     )
 
 
+def _may_have_model(settings: Settings) -> bool:
+    """Return whether a language model is set, or the crews are left to workers, which have their own settings."""
+    if settings.crews is None:
+        return False
+    return settings.crews.model.name != EXTRACTIVE or CREWS_QUEUE not in settings.local_queues
+
+
 def _build_agreement(
     settings: Settings, ledger: Ledger, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters
 ) -> "tuple[GroupService | None, PbftService | None, ConsensusLog]":
@@ -291,6 +299,7 @@ class Bot:
             self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector
         )
         self._ports = replace(self._ports, copied_upto=ledger.detect_copy())
+        self._ports = replace(self._ports, may_have_model=_may_have_model(settings))
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
         if (research := settings.research) is not None:

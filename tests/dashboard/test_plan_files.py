@@ -96,7 +96,7 @@ def test_plan_file_scan_costs_one_request_per_push_and_none_per_restart(polls):
     assert sum(request.effect is not None for request in list_requests(harness)) == writes
 
 
-def test_error_for_splitting_a_non_plan_file_is_translated_to_french():
+def test_error_for_splitting_prose_without_a_model_is_translated_to_french():
     harness = start(policy=replace(build_test_policy(), language=Language("fr")))
     write(harness, VAULT, "PRD/notes.md", "Rien que des mots.")
     operator = sign_in_with_key(harness)
@@ -105,7 +105,7 @@ def test_error_for_splitting_a_non_plan_file_is_translated_to_french():
     form = parse_form_fields(operator.html(row["split"]), "/actions/split-file")
     refusal = operator.post("/actions/split-file", **form)
 
-    assert (refusal.status_code, "ne ressemble pas à un plan" in refusal.text) == (400, True)
+    assert (refusal.status_code, "demande un modèle de langage" in refusal.text) == (400, True)
 
 
 def test_plan_file_paths_are_stored_only_in_erasable_texts_of_their_repository():

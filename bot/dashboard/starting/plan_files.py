@@ -27,8 +27,15 @@ SPLIT_REFUSAL_TEXTS = {
         "This file is no text that ecos can read. Save it as UTF-8, and push it again."
     ),
     FileRefusalReason.NO_PLAN: message(
-        "This file does not look like a plan. A plan has a checklist, or a table or numbered steps "
-        "under a heading such as “Tasks”. Templates and records of decisions are not plans."
+        "This file does not look like a plan. A plan describes work, in prose or in a list. "
+        "Templates and records of decisions are not plans."
+    ),
+    FileRefusalReason.NEEDS_MODEL: message(
+        "This file lists no tasks, and a plan in prose needs a language model. "
+        "Choose one with `ecos up --model`, or write the tasks as a checklist."
+    ),
+    FileRefusalReason.PROSE_TOO_LONG: message(
+        "This file is written in prose, and too long for one issue. Divide it into several plans."
     ),
     FileRefusalReason.ISSUE_MOVED: message(
         "The master issue of this file has moved to another repository. Use `ecos split`."

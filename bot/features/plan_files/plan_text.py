@@ -45,12 +45,18 @@ def build_plan_text(path: str, content: str) -> PlanText:
     is_cut = not fits_in_issue(text)
     if is_cut:
         text = defuse_markdown(cut_to_fit(text))
-    if not is_plan(text):
+    if not is_plan(text, may_be_prose=True):
         raise FileRefused(
             path,
             FileRefusalReason.NO_PLAN,
-            "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
-            'under a heading such as "Tasks". Templates and records of decisions are not plans',
+            "it does not look like a plan. A plan describes work, in prose or in a list. "
+            "Templates and records of decisions are not plans",
+        )
+    if is_outline and not is_plan(text):
+        raise FileRefused(
+            path,
+            FileRefusalReason.PROSE_TOO_LONG,
+            "it is written in prose, and too long for one issue. Divide it into several plans",
         )
     title = to_plain_line(
         defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS

@@ -15,6 +15,8 @@ class FileRefusalReason(Enum):
     TOO_LARGE = auto()
     NO_TEXT = auto()
     NO_PLAN = auto()
+    NEEDS_MODEL = auto()
+    PROSE_TOO_LONG = auto()
     ISSUE_MOVED = auto()
     ISSUE_CLOSED = auto()
     ISSUE_TOO_LONG = auto()

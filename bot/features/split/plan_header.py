@@ -52,9 +52,9 @@ _PLACEHOLDER = compile_lazily(r"\[[A-Z]{3,}(?:[ _][A-Z]+)+\]|\{\{.*\}\}")
 """Matches a placeholder, as in the title of a template: "Tasks: [FEATURE NAME]"."""
 
 
-def is_plan(source: str) -> bool:
-    """Return whether ``source`` lists work or criteria, or calls itself a plan. A template or a decision
-    record is no plan.
+def is_plan(source: str, *, may_be_prose: bool = False) -> bool:
+    """Return whether ``source`` lists work or criteria, or calls itself a plan. With ``may_be_prose``, any text
+    below its headings is enough. A template or a decision record is no plan.
     """
     document = parse_markdown(source)
     places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), source)
@@ -69,7 +69,7 @@ def is_plan(source: str) -> bool:
     ):
         return True
     has_content = any(not place.is_heading for place in places)
-    return has_content and any(map(_PLAN_KIND_WORD.search, names))
+    return has_content and (may_be_prose or any(map(_PLAN_KIND_WORD.search, names)))
 
 
 def has_plan_ended(source: str) -> bool:

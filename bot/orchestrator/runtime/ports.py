@@ -63,3 +63,5 @@ class Ports:
     """The lookout to which ``github`` shows the comments that it reads."""
     copied_upto: Index = Index(0)
     """The last entry that ``history`` has from a backup or another copy."""
+    may_have_model: bool = False
+    """Whether ``crews`` has a language model, or leaves its jobs to workers, which have their own settings."""

@@ -187,12 +187,18 @@ async def test_split_warns_that_a_private_file_becomes_public_and_hides_its_path
 async def test_invalid_plan_files_are_refused_and_no_issue_is_created(tmp_path, capfd):
     (tmp_path / "logo.md").write_bytes(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR")
     (tmp_path / "large.md").write_text(PLAN + "x" * 1_000_000)
+    (tmp_path / "prose.md").write_text("# Shop\n\nIt should sell things.\n")
+    (tmp_path / "essay.md").write_text("# Shop\n\n" + "It should sell things.\n\n" * 800)
     async with open_shop(tmp_path, capfd) as bench:
         await bench.act(acts.WriteFile, "README.md", "# Shop\n\nIt sells things.\n")
+        await bench.act(acts.WriteFile, "adr.md", "# ADR-002 Wood\n\nWe chose oak.\n")
         await bench.act(acts.WriteFile, "data.md", PLAN + "\0" + PLAN)
         await bench.act(acts.WriteFile, "large.md", PLAN + "x" * 1_100_000)
         refusals = {
-            ("api:README.md",): "Templates and records of decisions are not plans",
+            ("api:README.md",): "prose needs a language model. Choose one with `ecos up --model",
+            (str(tmp_path / "prose.md"), "--repository", "api"): "prose needs a language model",
+            (str(tmp_path / "essay.md"), "--repository", "api"): "Divide it into several plans",
+            ("api:adr.md",): "Templates and records of decisions are not plans",
             ("api:data.md",): "no text file",
             ("api:large.md",): "larger than 1,000,000 bytes",
             ("api:plans/gone.md",): "shop/api has no such file",

@@ -5,7 +5,7 @@ from bot.api.calls import Calls
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.master_issue import PlanFile, find_master_issue
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.service.reading import read_plan_file
+from bot.features.plan_files.service.reading import read_plan_file, require_splittable
 from bot.features.plan_files.service.writing import require_open_issue, write_master_issue
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.standing_back import require_not_standing_back
@@ -32,6 +32,13 @@ async def write_confirmed_file(calls: Calls, caller: Caller, confirmed: FileConf
 
 
 async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
+    """Return the plan file that the request names. Raises UserMistake if ecos cannot split it, or Outage."""
+    file = await _read_named_file(caller, file_named)
+    await require_splittable(file, caller.ports)
+    return file
+
+
+async def _read_named_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     """Resolve the repositories that the request names, and read the plan file from GitHub unless its text was sent."""
     access = caller.access
     state = caller.state

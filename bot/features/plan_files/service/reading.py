@@ -7,9 +7,11 @@ from bot.config.plain_text import NotTextError, decode_text
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.split.plan_header import is_plan
 from bot.github.files.contents import MAX_CONTENT_BYTES, build_contents_call, read_contents
 from bot.github.files.tree import build_newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
+from bot.orchestrator.runtime.ports import Ports
 from bot.state.model import Repository
 from bot.vocabulary import RepoId
 
@@ -54,6 +56,18 @@ async def read_plan_file(
         FileRefusalReason.NOT_FOUND,
         f"{name} has no such file. Check upper and lower case, and that it is pushed",
     )
+
+
+async def require_splittable(file: PlanFile, ports: Ports) -> None:
+    """Raise UserMistake if ``file`` is written in prose, and there is no model to split it."""
+    if not ports.may_have_model and not await asyncio.to_thread(is_plan, file.plan.text):
+        raise FileRefused(
+            file.path,
+            FileRefusalReason.NEEDS_MODEL,
+            "it lists no tasks, and a plan in prose needs a language model. "
+            "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`, "
+            'or write the tasks as a checklist, with lines such as "- [ ] Store the cards"',
+        )
 
 
 def _list_ref_and_path_splits(path: str) -> Iterator[tuple[str, str]]:

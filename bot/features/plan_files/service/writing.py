@@ -12,7 +12,7 @@ from bot.features.plan_files.master_issue import (
 )
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.rules import PlanFileRead
-from bot.features.plan_files.service.reading import read_plan_file
+from bot.features.plan_files.service.reading import read_plan_file, require_splittable
 from bot.github import reader
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.github.writes.new_issue import IssueFiled
@@ -48,6 +48,7 @@ async def split_file(
         )
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
+    await require_splittable(file, calls.ports)
     issue = find_master_issue(file, state, calls.ports.history.get_text)
     if issue is not None and issue.item.repo != repo:
         raise FileRefused(
