@@ -141,27 +141,40 @@ def request_draft(
         elif words[0] == "split":
             reply["message"] = f"{HOW_TO_TICK}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
-        reply["message"] = "\n\n".join(
-            (*_describe_model_failure(report[0], reply), reply["message"])
-        )
+        reply = _add_model_failure(report[0], reply)
     return {**reply, "ok": not any(message.failed for message in messages)}
 
 
-def _describe_model_failure(report: CrewReported, reply: CommandReply) -> Iterator[str]:
-    """Yield why the model was not used, unless ``reply`` already says so, and then the error itself.
+def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandReply:
+    """Return ``reply`` with why the model was not used, unless it already says so, and with the error itself.
 
     Only the operator may read that error.
     """
+    if report.trouble and report.fault is CrewFault.ABSENT:
+        return _add_install_command(report.trouble, reply)
+    paragraphs = []
     if (
         report.body
         and report.fault
         and (reason := explain_crew_fault(report.fault)) not in reply.get("text", "")
     ):
-        yield f"This draft was made without the model, because {reason}."
-    if report.trouble and report.fault is CrewFault.ABSENT:
-        yield f"{report.trouble}."  # ecos's own words, with a command to copy
-    elif report.trouble:
-        yield f"The error: {quote_as_code(report.trouble, len(report.trouble))}"
+        paragraphs.append(f"This draft was made without the model, because {reason}.")
+    if report.trouble:
+        paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")
+    return {**reply, "message": "\n\n".join((*paragraphs, reply["message"]))}
+
+
+def _add_install_command(remedy: str, reply: CommandReply) -> CommandReply:
+    """Return ``reply`` with ``remedy``, which says that CrewAI is missing and has the command that adds it.
+
+    It replaces the advice for readers on GitHub, who may not see the paths in that command.
+    """
+    public_advice = str(explain_crew_fault(CrewFault.ABSENT))
+    if public_advice in reply.get("text", ""):
+        return {**reply, "text": reply["text"].replace(public_advice, remedy)}
+    if public_advice in reply["message"]:
+        return {**reply, "message": reply["message"].replace(public_advice, remedy)}
+    return {**reply, "message": f"{remedy}.\n\n{reply['message']}"}
 
 
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:

@@ -64,7 +64,10 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         edits=draft.purpose is DraftPurpose.LINES,
     )
     # The provider's or model's own words about a fault are for the operator only.
-    fault_note = draft.fault and texts.template_used(why=texts.why_failed(fault=draft.fault.value))
+    fault_note = draft.fault and texts.template_used(
+        why=texts.why_failed(fault=draft.fault.value),
+        has_details=draft.fault is not CrewFault.ABSENT,
+    )
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault_note = None
         instructions = texts.judge_split(

@@ -88,7 +88,9 @@ def render_proposal(
     if brief.wish:  # only a model can meet it
         return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault)
     failure_reason = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
-    return replace(writer.render_from_lines(say.by_lines(why=failure_reason or "")), fault=fault)
+    has_details = fault not in (None, CrewFault.ABSENT)
+    signature = say.by_lines(why=failure_reason or "", has_details=has_details)
+    return replace(writer.render_from_lines(signature), fault=fault)
 
 
 class _ProposalRenderer:

@@ -1,16 +1,25 @@
-"""``ecos split`` on a plan in prose, when a model is configured but CrewAI is not installed."""
+"""``ecos split`` when a model is configured but CrewAI is not installed."""
 
 import asyncio
 
 import pytest
 
 from bot.cli.main import main
-from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from bot.lab.sandbox import acts
+from bot.system.clock import wall_clock
+from tests.cli.living import WAZAA, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_split_without_crewai_fails_and_prints_pip_install_command(tmp_path, capfd):
+@pytest.mark.parametrize(
+    ("plan", "exit_code"),
+    [pytest.param("Sell gift cards.", 1, marks=pytest.mark.long), ("- [ ] Sell gift cards", 0)],
+    ids=["prose fails", "checklist falls back"],
+)
+async def test_split_without_crewai_says_so_once_with_the_install_command(
+    tmp_path, capfd, plan, exit_code
+):
     python = tmp_path / "python"
     python.write_text("#!/bin/sh\nexit 1\n")
     python.chmod(0o755)
@@ -19,10 +28,16 @@ async def test_split_without_crewai_fails_and_prints_pip_install_command(tmp_pat
         life.environment.update(model, ECOS_CREW_PYTHON=str(python))
         async with run_bot_in_sandbox(life) as replica:
             await wait_until_bot_idle(life, replica)
+            life.world.act(acts.EditIssue("anna", WAZAA, 29, None, plan), wall_clock())
+            life.box.touched()
+            await wait_until_bot_idle(life, replica)
             code = await asyncio.to_thread(main, ["split", "WAZAA#29"], life.environment)
             await wait_until_bot_idle(life, replica)
 
-    assert code == 1
-    assert f"run `{python} -m pip install 'crewai" in capfd.readouterr().out
+    output = capfd.readouterr().out
+    assert code == exit_code
+    assert f"run `{python} -m pip install 'crewai" in output
+    assert output.count("CrewAI is") == 1, output
+    assert not any(advice in output for advice in ("ecos doctor", "ecos why"))
     assert any("CrewAI is not installed" in text for text in life.comments())
     assert not any("no work" in text or str(python) in text for text in life.comments())

@@ -126,3 +126,34 @@ def test_plan_line_naming_a_repository_is_proposed_in_that_repository() -> None:
 
     said = "\n".join(world.list_reply_texts(plan))
     assert (said.count("repository: FLUENCE"), said.count("repository: WAZAA")) == (1, 1)
+
+
+SENTENCES = """## Steps
+
+1. Count the seed packets.
+2. Document `pip install .`
+3. Wait for more...
+"""
+
+
+def test_title_loses_its_full_stop_and_body_has_no_doubled_punctuation() -> None:
+    world = start_with_split_proposal(SENTENCES)
+    issues = comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
+
+    assert [issue.title for issue in issues] == [
+        "Count the seed packets",
+        "Document `pip install .`",
+        "Wait for more...",
+    ]
+    assert issues[0].body == (
+        "Do this line of the plan, which stands under `Steps`: `Count the seed packets.`"
+    )
+
+
+def test_issue_whose_title_has_the_full_stop_is_still_the_work_of_its_line() -> None:
+    world = start_with_split_proposal(SENTENCES)
+    world.change(("Count the seed packets", "Count the seed packets."))
+    world.tell("/ecos approve")
+
+    assert world.filed()[0].title == "Count the seed packets."
+    assert world.counts() == (3, 0)

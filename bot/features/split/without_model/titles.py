@@ -14,6 +14,8 @@ MAX_TITLE_PREFIX_CHARS = 50
 _CODE_SPAN = compile_lazily(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
 _MENTION_SIGN = compile_lazily(r"(?<![^\s(])@(?=[A-Za-z0-9-]++(?!/))")
 _WORD = compile_lazily(r"\S*[^\s.,;]")
+_FULL_STOP = compile_lazily(r"(?<=[^\s.])\.\Z")
+"""Matches the full stop at the end of a sentence, but not the last dot of an ellipsis."""
 _MARKUP = compile_lazily(r"(?<![A-Za-z0-9])@\w|<[\w/!?]|`|\][(:]|://|\bwww\.")
 _ISSUE_REFERENCE = compile_lazily(r"#[0-9]|\bGH-[0-9]")
 _MARKUP_OR_REFERENCE = compile_lazily(f"{_MARKUP.pattern}|{_ISSUE_REFERENCE.pattern}")
@@ -30,7 +32,7 @@ def render_title(
     """Render a plan line as the title of an issue, prefixed with its ``parent`` line if that is given.
 
     Code stays code. A word that would be a mention or markup becomes code, and a person's name loses its
-    ``@``.
+    ``@``. A final full stop is dropped.
     """
     markup = _MARKUP if may_cite else _MARKUP_OR_REFERENCE
     prefix = (
@@ -53,7 +55,7 @@ def _shorten_title_to_fit(
 ) -> str:
     spans = _find_code_spans(line, source)
     titles = (
-        _restore_code_spans(truncate_line(line.words, size), spans, markup)
+        _FULL_STOP.sub("", _restore_code_spans(truncate_line(line.words, size), spans, markup))
         for size in range(limit, 0, -1)
     )
     return next(title for title in titles if len(title) <= limit)
