@@ -11,6 +11,8 @@ from bot.frozen import dataclass
 USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
 DEFAULT_DATA_DIR = ".ecos"
+NO_AGENT = "none"
+"""The value of ``ECOS_AGENT`` with which ``ecos up`` starts no agent."""
 PRIVATE_KEY_VARIABLE = "ECOS_PRIVATE_KEY"
 PRIVATE_KEY_PATH_VARIABLE = "ECOS_PRIVATE_KEY_PATH"
 CREDENTIAL_NAME = re.compile(

@@ -12,11 +12,11 @@ from pathlib import Path
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.loopback import fetch_readiness_checks
 from bot.cli.output.formatting import format_count
-from bot.cli.up.agent import NO_AGENT
 from bot.config.crews import KEY_FILE_VARIABLE
 from bot.config.folder import find_ledger_to_read, list_private_files
 from bot.config.settings import find_misspelt_variables, read_settings
 from bot.config.variables import (
+    NO_AGENT,
     PRIVATE_KEY_PATH_VARIABLE,
     PRIVATE_KEY_VARIABLE,
     VARIABLES,

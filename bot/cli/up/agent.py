@@ -6,6 +6,7 @@ from pathlib import Path
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace
+from bot.config.variables import NO_AGENT
 from bot.errors import Misconfigured
 from bot.features.claims.barriers import find_policy_barrier
 from bot.runner.agents.launch import LaunchJob
@@ -20,7 +21,6 @@ from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, RepoName
 from bot.work.status import is_open_issue_in_served_repo
 
-NO_AGENT = "none"
 MAX_LISTED_ISSUES = 10
 
 

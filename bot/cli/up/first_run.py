@@ -8,13 +8,13 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.questions import prompt_until_valid
 from bot.cli.terminal import Terminal
 from bot.cli.up.agent import (
-    NO_AGENT,
     describe_agent_issues,
     find_installed_agents,
     list_likely_agent_repositories,
     parse_agent_choice,
 )
 from bot.config.settings import read_settings
+from bot.config.variables import NO_AGENT
 from bot.errors import Outage
 from bot.runner.agents.profiles import load_profile
 from bot.vocabulary import RepoName
