@@ -33,7 +33,10 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     assert list_warnings(harness) == []
     harness.says("anna", first, "/ecos repair round half to even")
     lines = list(cli._describe_merge_list(harness.ask(ListMerge(harness.plan))))
-    assert lines[-1].startswith(f"Warning: gerivdb/{first} has an open request for changes")
+    assert lines[-1] == (
+        f"Warning: gerivdb/{first} has an open request for changes. "
+        "If you merge now, those changes will be missing."
+    )
     repair = harness.job()
     (warning,) = list_warnings(harness)
     assert f"{first} is being repaired" in warning
