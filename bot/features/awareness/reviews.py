@@ -3,9 +3,10 @@
 from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.runs.joint_progress import find_advancing_joint_plans
+from bot.features.runs.joint_progress import MAX_IDLE_TIME, find_advancing_joint_plans
 from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
@@ -16,6 +17,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.model import State
 from bot.vocabulary import IssueId
+from bot.work.joint import map_issues_to_joint_plans
 from bot.work.reasons import Status
 
 MAX_PULLS_IN_MERGE_ORDER = 50
@@ -82,7 +84,7 @@ def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
 
 
 def _find_growing_pulls(pulls: Iterable[IssueId], work: OpenWork) -> set[IssueId]:
-    """Return those of ``pulls`` that belong to a joint run which a further issue can join without a person.
+    """Return those of ``pulls`` that belong to a joint run which goes on by itself, or after an answer.
 
     A pull request with a request to merge is left out, since its review is over.
     """
@@ -92,13 +94,27 @@ def _find_growing_pulls(pulls: Iterable[IssueId], work: OpenWork) -> set[IssueId
         return set()
     advancing_plans = find_advancing_joint_plans(work.model, work.audience.now)
     growing = set()
+    unfinished_plans = advancing_plans | _find_plans_with_questions(work)
     for pull in pulls:
         # ecos may read a new pull request before its runner reports which issue has joined it.
         issues = (*list_pull_members(pull, state), *work.model.get_neighbours(pull).closes)
         plans = {members[issue].plan for issue in issues if issue in members}
-        if plans & advancing_plans and not find_merge_request(pull, state):
+        if plans & unfinished_plans and not find_merge_request(pull, state):
             growing.add(pull)
     return growing
+
+
+def _find_plans_with_questions(work: OpenWork) -> set[IssueId]:
+    """Return the plans whose joint run has an open question, or an answer that a runner is about to act on."""
+    now = work.audience.now
+    plans = set()
+    for issue, plan in map_issues_to_joint_plans(work.model).items():
+        question = find_unsettled_question(issue, work.state)
+        if question is None or not work.audience.can_see_item(issue):
+            continue
+        if question.answer is None or (now and now - question.answer.at < MAX_IDLE_TIME):
+            plans.add(plan)
+    return plans
 
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:

@@ -2,11 +2,14 @@
 
 from bot.cli.client.ledger import LedgerView
 from bot.features.awareness.needs import Wait, list_needs
+from bot.features.claims.tools.arguments import Ask
 from bot.features.runs.joint_progress import MAX_IDLE_TIME
 from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
 from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
+from tests.features.runs.run_harness import PROFILE
 
 
 def list_reviews(harness):
@@ -36,6 +39,25 @@ def test_review_is_not_asked_for_before_the_runner_has_reported_its_pull_request
     pull = harness.join(harness.job(), reports=False)
 
     assert harness.id(pull) not in list_reviews(harness)
+
+
+def test_review_is_not_asked_for_before_a_question_of_the_run_is_answered_and_acted_on():
+    harness = JointHarness()
+    second = harness.add(WEB, harness.issue)
+    harness.settle()
+    pull = harness.id(harness.join(harness.job()))
+    harness.settle()
+    job = harness.job()
+    harness.call(PROFILE, Ask(second, "Grams or kilograms?", job.token))
+    harness.end(job, AgentAttemptEnding.NO_CHANGE)
+    harness.wait(MAX_IDLE_TIME + MINUTE)
+    assert pull not in list_reviews(harness)
+
+    harness.says("anna", second, "Kilograms.")
+    assert pull not in list_reviews(harness), "a runner is about to go on"
+
+    harness.wait(MAX_IDLE_TIME)
+    assert pull in list_reviews(harness), "no runner went on"
 
 
 def test_review_is_asked_for_if_the_remaining_issues_wait_for_a_person():
