@@ -7,7 +7,7 @@ import pytest
 from bot.cli.up import browser
 from bot.cli.up.data_folder import choose_data_folder
 from bot.cli.up.model import decide_code_access, parse_model_choice
-from bot.cli.up.needs import describe_new_needs
+from bot.cli.up.needs import NeedsTracker
 from bot.config.crews import collect_model_secrets, read_crew_settings
 from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
@@ -108,11 +108,10 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
     harness.act(acts.MergePull("anna", WAZAA, NUMBER))
     harness.die()
 
-    known, announced, end = set(), [], harness.now + 30_000
+    tracker, announced, end = NeedsTracker(), [], harness.now + 30_000
     while harness.now < end and harness.step():
         why_stale = harness.replica.freshness.explain_staleness
         read = {repo for repo in harness.state.repositories if not why_stale(repo)}
-        known, lines = describe_new_needs(view(harness), known, read)
-        announced += lines
+        announced += tracker.describe_new_needs(view(harness), read)
 
     assert {line.rpartition("/")[2] for line in announced} == {"30"}

@@ -13,10 +13,10 @@ from bot.cli.output.formatting import (
     replace_hidden_characters,
     strip_github_markup,
 )
-from bot.features.awareness.needs import describe_entry, list_needs
+from bot.features.awareness.needs import Entry, Wait, describe_entry, list_needs
 from bot.orchestrator.say.audience import Audience
 from bot.system.terminal import substitute_program_name
-from bot.vocabulary import RepoId
+from bot.vocabulary import Duration, RepoId
 
 MAX_LINES_AT_ONCE = 7
 """The most entries that are printed when several appear together."""
@@ -28,6 +28,57 @@ COOLDOWN_FACTOR = 10
 """The pause after a check lasts this many times as long as the check itself, which reads every item."""
 MAX_COOLDOWN_SECONDS = 10
 """The upper limit of the pause after a check."""
+REPAIR_NOTICE_DELAY = Duration(90_000)
+"""How long a repair waits before it is announced. An idle runner takes it sooner, and then needs nobody."""
+
+
+class NeedsTracker:
+    """Remembers what the user has been told, so that each thing that needs them is announced once."""
+
+    def __init__(self) -> None:
+        self._known_keys: set[str] = set()
+        self._announced_heads: dict[str, str | None] = {}
+        """For the key of each review that was announced, the newest commit while it was known."""
+
+    def describe_new_needs(self, audience: Audience, synced_repos: Collection[RepoId]) -> list[str]:
+        """Return a line for each entry that needs a person and has not been announced.
+
+        Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while
+        ecos was off.
+        """
+        entries = [
+            entry
+            for entry in list_needs(audience)
+            if not entry.item or entry.item.repo in synced_repos
+            if entry.key in self._known_keys or self._is_news(entry, audience)
+        ]
+        new_entries = [entry for entry in entries if entry.key not in self._known_keys]
+        self._known_keys = {entry.key for entry in entries}
+        for entry in entries:
+            if entry.rule is Wait.REVIEW and entry.item:
+                self._announced_heads[entry.key] = audience.state.heads.get(entry.item)
+        lines = [
+            collapse_whitespace(strip_github_markup(describe_entry(entry, audience)))
+            for entry in new_entries[:MAX_LINES_AT_ONCE]
+        ]
+        if new_entries[MAX_LINES_AT_ONCE:]:
+            lines.append(
+                f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists."
+            )
+        return lines
+
+    def _is_news(self, entry: Entry, audience: Audience) -> bool:
+        """Return whether ``entry``, which the last check did not have, is worth a line now.
+
+        A pull request that waits for a review again is news only if it has a new commit.
+        """
+        state = audience.state
+        if entry.repair:
+            now = audience.now or state.recorded_at
+            return now - entry.repair.since >= REPAIR_NOTICE_DELAY
+        if entry.item and entry.key in self._announced_heads:
+            return state.heads.get(entry.item) != self._announced_heads[entry.key]
+        return True
 
 
 class NeedsPrinter:
@@ -36,7 +87,7 @@ class NeedsPrinter:
     def __init__(self, bot: Bot) -> None:
         self.fault: str | None = None
         self._bot = bot
-        self._known_keys: set[str] = set()
+        self._tracker = NeedsTracker()
         self._synced_repos: set[RepoId] = set()
 
     async def run(self) -> None:
@@ -49,8 +100,8 @@ class NeedsPrinter:
                 state, ports.history.get_text, bot.settings.github_url, now=ports.now()
             )
             self._synced_repos |= self._find_up_to_date_repos()
-            self._known_keys, lines = await asyncio.to_thread(
-                describe_new_needs, audience, self._known_keys, self._synced_repos
+            lines = await asyncio.to_thread(
+                self._tracker.describe_new_needs, audience, self._synced_repos
             )
             self.fault = None
             for line in lines:
@@ -66,29 +117,6 @@ class NeedsPrinter:
     def _find_up_to_date_repos(self) -> set[RepoId]:
         why_stale = self._bot.replica.freshness.explain_staleness
         return {repo for repo in self._bot.state.repositories if not why_stale(repo)}
-
-
-def describe_new_needs(
-    audience: Audience, known_keys: Collection[str], synced_repos: Collection[RepoId]
-) -> tuple[set[str], list[str]]:
-    """Return the keys of all entries that need a person, and lines for those that are not in ``known_keys``.
-
-    Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while ecos
-    was off.
-    """
-    entries = [
-        entry for entry in list_needs(audience) if not entry.item or entry.item.repo in synced_repos
-    ]
-    new_entries = [entry for entry in entries if entry.key not in known_keys]
-    lines = [
-        collapse_whitespace(strip_github_markup(describe_entry(entry, audience)))
-        for entry in new_entries[:MAX_LINES_AT_ONCE]
-    ]
-    if new_entries[MAX_LINES_AT_ONCE:]:
-        lines.append(
-            f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists."
-        )
-    return {entry.key for entry in entries}, lines
 
 
 def print_with_time(line: str) -> None:

@@ -10,6 +10,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_signals, render_signal
 from bot.features.awareness.reviews import find_pulls_awaiting_review
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
+from bot.features.awareness.waiting_repairs import WaitingRepair, find_waiting_repairs
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.texts import describe_stage
@@ -43,6 +44,7 @@ class Wait(StrEnum):
     OUT_OF_REACH = "out-of-reach"
     PAUSED = "paused"
     STOPPED = "stopped"
+    REPAIR = "repair"
     REVIEW = "review"
     PROPOSAL = "proposal"
 
@@ -64,6 +66,7 @@ class Entry:
     name: str = ""
     """The name of the paused profile or of the proposed draft, and otherwise empty."""
     signal: AwarenessSignal | None = None
+    repair: WaitingRepair | None = None
 
 
 def list_needs(audience: Audience) -> list[Entry]:
@@ -101,6 +104,9 @@ def collect_needs(
         if is_stopped(item, state) and (within is None or item in within):
             entries.append(_build_stopped_entry(item, state))
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
+    for repair in find_waiting_repairs(pulls, work):
+        key = _build_entry_key(Wait.REPAIR, repair.pull)
+        entries.append(Entry(key, Wait.REPAIR, repair.pull, repair.since, repair=repair))
     for pull in find_pulls_awaiting_review(pulls, work):
         key = _build_review_key(pull, state)
         entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
@@ -165,6 +171,9 @@ def describe_entry(
         if entry.rule is Wait.REVIEW:
             address = Markdown(f"{pages}/pull/{number}")
             text = _describe_review(entry.item, address, audience, language)
+        elif entry.repair:
+            name = str(audience.render_short_name(entry.repair.run_target))
+            text = texts.repair(item=item, name=name, profile=entry.repair.profile)
         elif entry.rule is Wait.PROPOSAL:
             comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
             address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")

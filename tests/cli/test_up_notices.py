@@ -1,0 +1,44 @@
+"""``ecos up`` tells the user once of each thing that needs them."""
+
+from bot.cli.up.needs import REPAIR_NOTICE_DELAY, NeedsTracker
+from bot.lab.sandbox import acts
+from tests.features.awareness.needs_harness import view
+from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+
+PULL = f"WAZAA#{NUMBER}"
+
+
+def read_notices(tracker, harness):
+    lines = tracker.describe_new_needs(view(harness), harness.state.repositories)
+    return [line for line in lines if line.startswith(PULL)]
+
+
+def test_review_is_announced_again_only_for_a_new_commit():
+    harness, tracker = RunHarness(), NeedsTracker()
+    harness.deliver(harness.job())
+    assert len(read_notices(tracker, harness)) == 1
+
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "never_started", NUMBER))
+    harness.settle()
+    assert read_notices(tracker, harness) == []
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", NUMBER))
+    harness.settle()
+    assert read_notices(tracker, harness) == []
+
+    harness.act(acts.Push("anna", WAZAA, NUMBER, {"b.py": "pass"}))
+    harness.settle()
+    (notice,) = read_notices(tracker, harness)
+    assert "waits for your review" in notice
+
+
+def test_repair_is_announced_only_if_no_runner_takes_it_in_time():
+    harness, tracker = RunHarness(), NeedsTracker()
+    harness.deliver(harness.job())
+
+    harness.says("anna", PULL, "/ecos repair round half to even")
+    assert read_notices(tracker, harness) == []
+
+    harness.wait(REPAIR_NOTICE_DELAY)
+    (notice,) = read_notices(tracker, harness)
+    assert "needs a repair" in notice
+    assert read_notices(tracker, harness) == []

@@ -1,0 +1,54 @@
+"""The user is told of a repair that waits for a runner."""
+
+from bot.features.awareness.needs import Wait, describe_entry, list_needs
+from bot.lab.sandbox import acts
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.awareness.needs_harness import view
+from tests.features.runs.joint_harness import WEB, JointHarness
+from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
+
+
+def list_waiting_repairs(harness):
+    return [entry for entry in list_needs(view(harness)) if entry.rule is Wait.REPAIR]
+
+
+def test_requested_repair_of_a_joint_run_is_listed_with_its_command_until_it_begins():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    harness.join(harness.job())
+    harness.settle()
+    pull = harness.join(harness.job())
+    harness.settle()
+    assert list_waiting_repairs(harness) == []
+
+    harness.says("anna", pull, "/ecos repair round half to even")
+
+    (entry,) = list_waiting_repairs(harness)
+    command = f"`ecos run '{harness.plan}' --agent {PROFILE}`"
+    assert entry.item == harness.id(pull)
+    assert command in describe_entry(entry, view(harness))
+    assert command in describe_entry(entry, view(harness), language=Language.FRENCH)
+    page = Visitor(harness, "anna").html("/")
+    assert "Repair waits" in page
+    assert "To hide this" not in page.partition('id="obstacles"')[2].partition("</li>")[0]
+
+    harness.job()
+    assert list_waiting_repairs(harness) == []
+
+
+def test_repair_of_a_failed_check_is_listed_unless_a_runner_is_busy_or_a_person_took_over():
+    harness = RunHarness(parts=2)
+    harness.deliver(harness.job())
+    other_job = harness.job()
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "failure", NUMBER))
+    harness.settle()
+    assert list_waiting_repairs(harness) == [], "the runner takes the repair next"
+
+    harness.deliver(other_job, NUMBER + 1)
+    (entry,) = list_waiting_repairs(harness)
+    assert f"`ecos run '{harness.issue}' --agent {PROFILE}`" in describe_entry(entry, view(harness))
+
+    harness.does(acts.Assign, "anna", harness.issue, "anna")
+    assert list_waiting_repairs(harness) == []
