@@ -127,6 +127,11 @@ class AttemptClaim:
         )
         answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
+        if answer.assumed_dollars:
+            detail += (
+                f". The agent reported no cost, so ecos assumes ${answer.assumed_dollars:.2f}, "
+                "which is all that it was allowed to spend"
+            )
         if self.unpublished_work_path and pull is None and self.unpublished_work_path not in detail:
             detail += f". The work is kept in {self.unpublished_work_path}"
         self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))

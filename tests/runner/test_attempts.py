@@ -205,7 +205,7 @@ async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the
         in (await run_runner_cli(lab, "logs", item, "--folder", str(lab.folder / "runner")))[1]
     )
     code, said = await run_with_lab_profile(lab, "--once")
-    assert (code, "next try at" in said) == (1, True)
+    assert (code, "next try is at" in said) == (1, True)
 
     hook.unlink()
     await run_runner_cli(lab, "resume", PROFILE)

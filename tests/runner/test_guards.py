@@ -30,6 +30,26 @@ async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Run
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0.5
 
 
+async def test_agent_that_asked_a_question_may_finish_and_report_its_cost(
+    machine: RunnerMachine, tmp_path: Path
+) -> None:
+    report = '{"type": "result", "total_cost_usd": 0.5}'
+    waiting = f"until [ -e '{tmp_path}/asked' ]; do sleep 0.05; done"
+    attempt = await machine.claim_issue(f"{waiting}; sleep 0.3; echo '{report}'")
+    running = asyncio.create_task(attempt.run())
+    await machine.lab.until(lambda: attempt.claim.seconds_used > 0)
+    attempt.claim.stop(AgentAttemptEnding.ASKED, "it asked a person")
+    (tmp_path / "asked").touch()
+    assert (await running).ending is AgentAttemptEnding.ASKED
+    assert attempt.claim.dollars_spent == 0.5
+
+
+async def test_runner_says_that_an_unreported_cost_is_assumed(machine: RunnerMachine) -> None:
+    await machine.run_once("echo done > table.txt", dollars=2)
+    (ended,) = (event for event in machine.events if event.event == "ended")
+    assert "The agent reported no cost, so ecos assumes $2.00" in ended.detail
+
+
 async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: RunnerMachine) -> None:
     killed = await machine.claim_issue("true")
     await machine.parts.bot.call(BEAT, runs.Beat(PROFILE, killed.job.token, seconds=1))

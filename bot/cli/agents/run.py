@@ -323,6 +323,8 @@ async def _show_dry_run(
         name = parts.folder.read_runner_name(profile.name) or "dry-run"
         request = await _build_work_request(parts, options, name)
         preview = await parts.bot.call(PREVIEW, request)
+        if not preview.jobs:  # A missing program is then the only cause to name.
+            parts.check_programs()
         message = preview.message
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()

@@ -106,10 +106,10 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
         for name, value in to_plain(row.limits).items()
         if value is not None
     )
-    cost = f", ${row.dollars:.2f}" if row.dollars else ""
+    cost = f", {_format_cost(row)}" if row.dollars else ""
     yield f"{row.name}: {state}"
-    if row.paused and row.paused_until:
-        yield f"  {runs.explain_automatic_pause(row.name, row.paused, row.paused_until)}"
+    if row.obstacle:
+        yield f"  {row.obstacle}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
     if row.reached_daily_limit:
@@ -118,10 +118,24 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
             f"  limit reached: {option}. No agent starts before midnight UTC, "
             f"unless you raise it with `ecos run set {row.name} --{option} N`."
         )
-    if row.is_asking:
-        yield "  runner: waits for work"
-    elif row.is_asking is False and not row.running:
-        yield f"  runner: none asks for work. If none runs, start one with `ecos run --agent {row.name}`."
+    if row.is_asking is not None:
+        yield f"  runner: {_describe_runner_state(row)}"
+
+
+def _describe_runner_state(row: runs.ProfileRow) -> str:
+    if row.running:
+        return "busy"
+    if not row.is_asking:
+        return f"none asks for work. If none runs, start one with `ecos run --agent {row.name}`."
+    if row.obstacle or row.reached_daily_limit:
+        return "connected, but held up for the reason above"
+    return "waits for work"
+
+
+def _format_cost(row: runs.ProfileRow | runs.RunRow) -> str:
+    """Return the row's dollars, with the part that is only assumed because an agent reported no cost."""
+    assumed = f" (${row.assumed_dollars:.2f} assumed)" if row.assumed_dollars else ""
+    return f"${row.dollars:.2f}{assumed}"
 
 
 def _describe_last_ending(row: runs.RunRow) -> str:
@@ -154,7 +168,7 @@ def _describe_run_state(row: runs.RunRow) -> str:
 def _format_run_row(row: runs.RunRow) -> tuple[str, ...]:
     return (
         *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
-        f"${row.dollars:.2f}" if row.dollars else "",
+        _format_cost(row) if row.dollars else "",
         row.pull_request or "",
         _describe_run_state(row),
     )

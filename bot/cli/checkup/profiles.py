@@ -6,7 +6,7 @@ from fnmatch import filter as filter_names
 from bot.cli.checkup.finding import DoctorFinding, report_warning
 from bot.errors import Misconfigured
 from bot.features.runs.limits import build_budget
-from bot.features.runs.service.issue_selector import explain_pause
+from bot.features.runs.service.obstacle_texts import explain_pause
 from bot.runner.agents.profiles import (
     load_accepted_tests,
     load_profiles,

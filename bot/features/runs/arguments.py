@@ -389,6 +389,8 @@ class EndResult(Struct, frozen=True):
     message: str
     asked: bool = False
     """Whether the issue now waits for a person."""
+    assumed_dollars: float = 0
+    """The amount that the attempt was charged because its agent reported no cost."""
 
 
 class List(Arguments, frozen=True):
@@ -416,6 +418,8 @@ class RunRow(Struct, frozen=True, kw_only=True):
     pull_request: str | None
     exact_ending: str | None = None
     """How the last attempt ended, exactly. Unlike ``ending``, this field may gain new values."""
+    assumed_dollars: float = 0
+    """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
 
 
 class ProfileRow(Struct, frozen=True, kw_only=True):
@@ -438,6 +442,10 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """Whether a runner of this profile is asking for work. It is None in the answer of an older bot."""
     reached_daily_limit: str | None = None
     """The name of the daily limit that keeps the profile idle until tomorrow (UTC), if one does."""
+    assumed_dollars: float = 0
+    """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
+    obstacle: str = ""
+    """The sentences that say which pause or fault holds up the profile's work, if one does."""
 
 
 class RunListing(Struct, frozen=True):

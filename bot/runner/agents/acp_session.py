@@ -16,8 +16,11 @@ from acp import schema
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.output import ExitKind, classify_error, parse_json_event
 from bot.system.places import find_command
+from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import ALTERNATIVE_PROGRAM_NAME
 
+_CANCEL_GRACE_SECONDS = 3
+"""How long an agent may take to end a cancelled turn. Some agents report their cost only at the end of a turn."""
 _SIGN_IN_REQUIRED_CODE = acp.RequestError.auth_required().code
 _KINDS_BY_STOP_REASON: dict[str, ExitKind] = {
     "end_turn": "exited",
@@ -53,7 +56,6 @@ class AcpSession:
         The kind of ending is None if the agent exited before it answered.
         """
         agent = acp.connect_to_agent(cast(acp.Client, self), self)
-        session = None
         try:
             version = (await agent.initialize(acp.PROTOCOL_VERSION)).protocol_version
             if version != acp.PROTOCOL_VERSION:
@@ -62,7 +64,10 @@ class AcpSession:
                 str(job.workspace), mcp_servers=[*_list_mcp_servers(job)]
             )
             session = created.session_id
-            answer = await agent.prompt(session, [schema.TextContentBlock(text=prompt)])
+            turn = asyncio.create_task(
+                agent.prompt(session, [schema.TextContentBlock(text=prompt)])
+            )
+            answer = await self._wait_for_turn(session, turn)
             return _KINDS_BY_STOP_REASON.get(
                 answer.stop_reason, "crashed"
             ), f"turn ended: {answer.stop_reason}"
@@ -76,12 +81,22 @@ class AcpSession:
             return None, "it closed its output before the turn ended"
         except ValueError as error:
             return "crashed", f"its answer is not valid ACP: {error}"
-        except asyncio.CancelledError:
-            if session:
-                await self.send(_build_cancel_message(session))
-            raise
         finally:
             await agent.close()
+
+    async def _wait_for_turn(
+        self, session: str, turn: "asyncio.Task[schema.PromptResponse]"
+    ) -> schema.PromptResponse:
+        """Return the agent's answer. If this call is cancelled, first give the agent a moment to end its turn."""
+        try:
+            await asyncio.wait([turn])
+            return turn.result()
+        except asyncio.CancelledError:
+            await self.send(_build_cancel_message(session))
+            await asyncio.wait([turn], timeout=_CANCEL_GRACE_SECONDS)
+            raise
+        finally:
+            await cancel_and_wait(turn)
 
     async def request_permission(
         self, options: list[schema.PermissionOption], **_: Any

@@ -338,7 +338,8 @@ class _SupervisedProgram:
             progress.alive = max(progress.alive, progress.seconds)
             raise
         finally:
-            await _run_shielded(cancel_and_wait(work))
+            # An early second cancellation would cut short the agent's time to report its cost.
+            await _run_shielded(cancel_and_wait(work, repeat_seconds=5))
 
     def _update_progress(self) -> None:
         self._reader.poll_report_file()

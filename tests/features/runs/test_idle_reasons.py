@@ -2,13 +2,17 @@
 
 from types import SimpleNamespace
 
-from bot.cli.agents.run_control import _render_profile
+import pytest
+
+from bot.cli.agents.run_control import _format_run_row, _render_profile
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.issue_selector import _name_visible_issues
 from bot.record.clients import AgentAttemptEnding
-from bot.vocabulary import IssueId
+from bot.vocabulary import DAY, IssueId
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
+
+HELD_UP = "  runner: connected, but held up for the reason above"
 
 
 def describe_runner(harness):
@@ -18,7 +22,8 @@ def describe_runner(harness):
 
 def test_status_says_whether_a_runner_asks_for_work():
     harness = RunHarness()
-    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.deliver(harness.job())
+    harness.wait(MINUTE)
     advice = f"start one with `ecos run --agent {PROFILE}`"
     assert advice in describe_runner(harness)
 
@@ -35,7 +40,60 @@ def test_status_says_whether_a_runner_asks_for_work():
 def test_reached_daily_limit_comes_with_the_command_that_raises_it():
     harness = RunHarness()
     harness.limit(daily_attempts=0)
-    assert f"`ecos run set {PROFILE} --daily-attempts N`" in harness.next().message
+    message = harness.next().message
+    assert "is at its limit daily-attempts" in message
+    assert f"`ecos run set {PROFILE} --daily-attempts N`" in message
+    assert describe_runner(harness) == HELD_UP
+
+
+def test_status_does_not_say_that_a_busy_runner_waits():
+    harness = RunHarness()
+    harness.job()
+    assert describe_runner(harness) == "  runner: busy"
+
+
+@pytest.mark.parametrize("cause", ["pause", "missing program"])
+def test_status_names_what_holds_up_the_runner_in_the_words_of_the_dry_run(cause):
+    harness = RunHarness()
+    if cause == "pause":
+        harness.ask(runs.Set(PROFILE, paused=True))
+    else:
+        harness.end(harness.job(), AgentAttemptEnding.NO_PROGRAM)
+    message = harness.next().message
+    (profile,) = harness.listing().profiles
+    _, explanation, *_, runner = _render_profile(profile)
+    assert (explanation, runner) == (f"  {message}", HELD_UP)
+
+
+def test_failing_base_shows_in_the_status_and_its_advice_follows_the_counts():
+    harness = RunHarness()
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
+    assert describe_runner(harness) == HELD_UP
+    message = harness.next().message
+    assert "fails its set-up or tests. The runner tests that branch again" in message
+
+
+def test_status_marks_a_cost_that_is_only_assumed():
+    harness = RunHarness()
+    harness.limit(dollars=2)
+    harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE, seconds=1, dollars=0.5)
+    harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE, seconds=1)
+    listing = harness.listing()
+    assert "  today: 2 attempts, 0 min, $2.00 ($1.50 assumed)" in _render_profile(
+        listing.profiles[0]
+    )
+    assert "$2.00 ($1.50 assumed)" in _format_run_row(listing.runs[0])
+    harness.wait(DAY)
+    assert harness.listing().profiles[0].assumed_dollars == 0
+
+
+def test_issue_with_open_parts_is_not_counted_as_in_progress():
+    harness = RunHarness()
+    harness.job()
+    harness.open("anna", "WAZAA", "A detail", f"Part of gerivdb/{harness.part()}")
+    harness.settle()
+    harness.job(2)
+    assert harness.next(3).message == "Nothing can start: 2 in progress or in review."
 
 
 def test_reported_time_of_reading_follows_the_polls_of_an_active_repository():

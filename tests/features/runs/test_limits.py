@@ -47,17 +47,17 @@ def test_slots_per_repository_count_the_attempts_of_other_profiles() -> None:
     harness.ask(runs.Enroll("other"))
     limits = runs.ProfileLimits(slots_per_repository=1)
     request = runs.Next("other", slot=1, runner="desktop", plan=harness.plan, limits=limits)
-    assert "slots_per_repository" in harness.ask(request).message
+    assert "slots-per-repository" in harness.ask(request).message
 
 
 @pytest.mark.parametrize(
     ("limits", "started", "why"),
     [
         ({"slots": 2}, 2, "has 2 slots"),
-        ({"slots_per_repository": 1}, 1, "slots_per_repository"),
-        ({"open_pull_requests": 2}, 2, "open_pull_requests"),
-        ({"daily_attempts": 3}, 3, "daily_attempts"),
-        ({"daily_minutes": 240}, 2, "daily_minutes"),
+        ({"slots_per_repository": 1}, 1, "slots-per-repository"),
+        ({"open_pull_requests": 2}, 2, "open-pull-requests"),
+        ({"daily_attempts": 3}, 3, "daily-attempts"),
+        ({"daily_minutes": 240}, 2, "daily-minutes"),
     ],
 )
 def test_concurrent_job_requests_do_not_exceed_any_profile_limit(
@@ -125,7 +125,7 @@ def test_machine_failures_put_only_that_runner_into_exponential_backoff() -> Non
         harness.wait(minutes * MINUTE - 5_000)
         idle, retry = harness.next(), format_timestamp(Instant(harness.now + 5_000))[:16]
         assert idle.reason == "backoff"
-        assert f"just failed (next try at {retry}" in idle.message
+        assert f"just failed. The next try is at {retry}" in idle.message
         harness.wait(5_000)
     harness.end(harness.job(), AgentAttemptEnding.NO_PROGRAM)
     assert harness.next().reason == "backoff"

@@ -125,7 +125,7 @@ def test_open_pull_request_limit_does_not_block_commits_to_an_existing_joint_pul
     crew.limit(open_pull_requests=1)
     crew.join(crew.job())
     crew.join(crew.job())
-    assert "open_pull_requests" in crew.next().message
+    assert "open-pull-requests" in crew.next().message
 
 
 def test_failed_issue_blocks_only_its_dependents():

@@ -1,6 +1,6 @@
 """A scripted coding agent built on the SDK of the Agent Client Protocol (ACP).
 
-Usage: ``acp_agent.py works|hangs|signed-out|quota|dies``.
+Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies``.
 """
 
 import asyncio
@@ -13,7 +13,7 @@ import acp
 from acp import schema
 
 SCENARIO = sys.argv[-1]
-"""How the agent behaves: ``works``, ``hangs``, ``signed-out``, ``quota`` or ``dies``."""
+"""How the agent behaves: ``works``, ``hangs``, ``stops``, ``signed-out``, ``quota`` or ``dies``."""
 
 
 class ScriptedAcpAgent:
@@ -21,6 +21,7 @@ class ScriptedAcpAgent:
 
     def on_connect(self, client: acp.Client) -> None:
         self._client = client
+        self._cancelled = asyncio.Event()
 
     async def initialize(self, **_: Any) -> schema.InitializeResponse:
         return schema.InitializeResponse(protocol_version=1)
@@ -45,6 +46,12 @@ class ScriptedAcpAgent:
             chunk = schema.AgentMessageChunk(content=schema.TextContentBlock(text=words))
             await self._client.session_update("s", chunk)
         usage = schema.UsageUpdate(used=1, size=9, cost=schema.Cost(amount=0.25, currency="USD"))
+        if SCENARIO == "stops":
+            (self._folder / "started").touch()
+            await self._cancelled.wait()
+            await asyncio.sleep(0.3)
+            await self._client.session_update("s", usage)
+            return schema.PromptResponse(stop_reason="cancelled")
         await self._client.session_update("s", usage)
         if SCENARIO == "hangs":
             await asyncio.Event().wait()
@@ -61,7 +68,8 @@ class ScriptedAcpAgent:
         return schema.PromptResponse(stop_reason="end_turn")
 
     async def cancel(self, **_: Any) -> None:
-        """Ignore the cancellation, since the runner ends the process anyway."""
+        """Note the cancellation. Only the scenario ``stops`` obeys it, and reports its cost then."""
+        self._cancelled.set()
 
 
 if __name__ == "__main__":

@@ -298,6 +298,18 @@ async def test_acp_agent_outcome_is_classified_for_success_limit_sign_in_quota_a
         assert [variable["value"] for variable in server["env"]] == [TOKEN]
 
 
+async def test_stopped_acp_agent_gets_time_to_report_its_cost(tmp_path: Path) -> None:
+    job = build_agent_job(tmp_path, command=[*ACP_AGENT, "stops"], acp=True)
+    progress = ProgramProgress()
+    task = asyncio.create_task(run_agent(job, "Work.", progress))
+    await wait_until((job.workspace / "started").exists)
+
+    task.cancel()
+    await asyncio.wait([task])
+
+    assert (task.cancelled(), progress.dollars) == (True, 0.25)
+
+
 @pytest.mark.long
 def test_the_sdk_of_acp_is_not_imported_for_other_agents() -> None:
     script = "import sys, bot.runner.agents.supervise; sys.exit('acp' in sys.modules)"

@@ -307,20 +307,21 @@ class RunService:
         )
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
         self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
-        need = rules.find_need_after_attempt(
-            rules.build_attempt_ended(call, booking), booking, caller.state, caller.ports.now()
-        )
+        ended = rules.build_attempt_ended(call, booking)
+        need = rules.find_need_after_attempt(ended, booking, caller.state, caller.ports.now())
         texts = build_question_texts(self._calls, caller, item, need)
         await self._calls.submit_and_await_decision(
             replace(call, need=need, question=texts[0].id if texts else None),
             *texts,
             *delivered_texts,
         )
+        assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):
-            return types.EndResult(f"It waits for a person: {HOLD_REASON_TEXTS[need]}.", asked=True)
-        return types.EndResult(
-            "It is in review." if ending is AgentAttemptEnding.PULL_REQUEST else "It is given back."
-        )
+            message = f"It waits for a person: {HOLD_REASON_TEXTS[need]}."
+            return types.EndResult(message, asked=True, assumed_dollars=assumed_dollars)
+        is_in_review = ending is AgentAttemptEnding.PULL_REQUEST
+        message = "It is in review." if is_in_review else "It is given back."
+        return types.EndResult(message, assumed_dollars=assumed_dollars)
 
     def _add_delivery(
         self,

@@ -23,6 +23,7 @@ from bot.features.runs.limits import (
 )
 from bot.features.runs.service.joint_selection import JointRunLookup, build_preview_state
 from bot.features.runs.service.merge_hold import would_push_to_held_pull
+from bot.features.runs.service.obstacle_texts import explain_runner_obstacle
 from bot.features.runs.service.units import convert_limits_to_settings
 from bot.frozen import replace
 from bot.messaging.events.formats import format_timestamp
@@ -32,10 +33,9 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     AgentAttempt,
     InterventionReason,
-    ProfilePause,
     find_intervention_reason,
 )
-from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS, find_taken_reason
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
 from bot.text.skills import hash_label_as_skill
@@ -63,14 +63,18 @@ SKIP_REASON_TEXTS = {
     Wait.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
     "(merge the open ones)",
     Wait.CLOSED_PULL: "held since the plan's pull request was closed (reopen it, or answer the question)",
-    StartObstacle.BACKOFF: "in a repository where this machine just failed "
-    "(next try at {retry}; `ecos run resume {profile}` tries now)",
-    StartObstacle.BASE: "in a repository whose base branch fails its set-up or tests "
-    "(they run again after each new commit; `ecos run ISSUE --agent {profile}` starts the issue that fixes them)",
-    StartObstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
-    StartObstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
+    StartObstacle.BACKOFF: "in a repository where this machine just failed",
+    StartObstacle.BASE: "in a repository whose base branch fails its set-up or tests",
+    StartObstacle.SLOTS_PER_REPOSITORY: "at the limit slots-per-repository",
+    StartObstacle.OPEN_PULL_REQUESTS: "at the limit open-pull-requests (review one)",
 }
 """For each reason to skip an issue, the words that follow the number of such issues in a message."""
+_ADVICE_BY_FAULT = {
+    StartObstacle.BACKOFF: "The next try is at {retry}; `ecos run resume {profile}` tries now.",
+    StartObstacle.BASE: "The runner tests that branch again after each new commit. "
+    "If an issue asks to fix the branch, start it with `ecos run ISSUE --agent {profile}`.",
+}
+"""For each fault of a repository, the sentences that follow the numbers of issues in a message."""
 
 
 class IssueSelector:
@@ -258,7 +262,7 @@ class IssueSelector:
             else reason
         )
 
-    def _format_next_retry_time(self, repos: Collection[RepoId | None]) -> str:
+    def _format_next_retry_time(self, repos: Collection[RepoId]) -> str:
         """Return the time at which the runner's first backoff in ``repos`` ends, as text, or an empty string
         if it has none.
         """
@@ -277,9 +281,7 @@ class IssueSelector:
         caller = self._caller
         backlog = self._backlog
         if obstacle := self.budget.find_runner_obstacle(self._runner):
-            return obstacle.value, _explain_obstacle(
-                obstacle, self.budget, self._format_next_retry_time({None})
-            )
+            return obstacle.value, explain_runner_obstacle(obstacle, self.budget, self._runner)
         sorted_items = backlog.sort_items(caller, self.plan, self._selection)
         items = (
             *self._issues_to_repair,
@@ -291,8 +293,8 @@ class IssueSelector:
             if text := SKIP_REASON_TEXTS.get(self._find_reason_to_report(item)):
                 reasons[text].append(item)
         if any(self.find_skip_reason(item) is StartObstacle.PAUSED for item in items):
-            return StartObstacle.PAUSED.value, _explain_obstacle(
-                StartObstacle.PAUSED, self.budget, ""
+            return StartObstacle.PAUSED.value, explain_runner_obstacle(
+                StartObstacle.PAUSED, self.budget, self._runner
             )
         on_hold = []
         for item in sorted_items.list_with_status(Status.ON_HOLD):
@@ -300,7 +302,12 @@ class IssueSelector:
                 reasons[SKIP_REASON_TEXTS["stopped"]].append(item)
             else:
                 on_hold.append(item)
-        reasons["in progress or in review"] = sorted_items.list_with_status(*TAKEN_STATUSES)
+        # Master issues, discussions and the like have the status "in progress" too, although nobody works on them.
+        reasons["in progress or in review"] = [
+            item
+            for item in sorted_items.list_with_status(*TAKEN_STATUSES)
+            if sorted_items.others[item] is Status.IN_REVIEW or find_taken_reason(item, self._state)
+        ]
         reasons["blocked"] = [
             item
             for item in sorted_items.list_with_status(Status.BLOCKED)
@@ -318,16 +325,20 @@ class IssueSelector:
             if issues
         ]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
+        if sorted_items.others and not self.plan:
+            fallback_text = "no open issue is work for an agent"
         if self.issue:
             fallback_text = (
                 f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
             )
-        has_backoff = (
-            SKIP_REASON_TEXTS[StartObstacle.BACKOFF] in reasons
-            or SKIP_REASON_TEXTS[StartObstacle.BASE] in reasons
-        )
-        reason = StartObstacle.BACKOFF.value if has_backoff else "nothing-ready"
-        return reason, f"Nothing can start: {', '.join(parts) or fallback_text}."
+        fault_advice = [
+            advice.format_map(placeholders)
+            for fault, advice in _ADVICE_BY_FAULT.items()
+            if SKIP_REASON_TEXTS[fault] in reasons
+        ]
+        reason = StartObstacle.BACKOFF.value if fault_advice else "nothing-ready"
+        summary = f"Nothing can start: {', '.join(parts) or fallback_text}."
+        return reason, " ".join([summary, *fault_advice])
 
     def _describe_issues(
         self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str | None]
@@ -366,31 +377,3 @@ def _count_closed_pulls(budget: ProfileBudget) -> int:
             if is_open:
                 still_open.add(run.pull)
     return budget.account.opened - len(still_open)
-
-
-def explain_pause(pause: ProfilePause, budget: ProfileBudget) -> str:
-    """Return the sentences that say why the profile of ``budget`` has this ``pause``, and how to end it."""
-    name = budget.profile
-    if pause.cause and pause.until:
-        return types.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
-    if budget.account.pause != pause:
-        return f"{name} has the capacity 0 in the roster: see `ecos team`."
-    return f"{name} is paused. `ecos run resume {name}` ends the pause."
-
-
-def _explain_obstacle(obstacle: StartObstacle, budget: ProfileBudget, retry_time: str) -> str:
-    """Return the message that tells the operator why a profile starts nothing, and what to do about it."""
-    name = budget.profile
-    if obstacle is StartObstacle.PAUSED and budget.pause:
-        return explain_pause(budget.pause, budget)
-    if obstacle is StartObstacle.BACKOFF:
-        return (
-            f"The program of {name} did not start (next try at {retry_time}). "
-            f"Install it, then run `ecos run resume {name}`."
-        )
-    reserved = ", with what running attempts may still use" if budget.account.running else ""
-    option = obstacle.value.replace("_", "-")
-    return (
-        f"{name} is at its limit {obstacle.value} for today (UTC){reserved}. "
-        f"`ecos run set {name} --{option} N` raises it."
-    )

@@ -1,10 +1,13 @@
 """Implements ``runs.list``, which lists the profiles with their limits and use, and the agent runs of open issues."""
 
+from collections.abc import Iterable
+
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
-from bot.features.runs.limits import build_budget
+from bot.features.runs.limits import ProfileBudget, build_budget
 from bot.features.runs.service.known_runners import KnownRunners
+from bot.features.runs.service.obstacle_texts import explain_pause_or_fault
 from bot.features.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -13,12 +16,13 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
     PROFILE_ACCOUNTS,
+    AgentAttempt,
     Run,
     find_booking,
     find_intervention_reason,
     get_usage_today,
 )
-from bot.vocabulary import IssueId
+from bot.vocabulary import DAY, IssueId
 from bot.work.status import is_open_issue_in_served_repo
 
 _ENDINGS_FOR_OLDER_RUNNERS = {
@@ -86,7 +90,23 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / MICROS_PER_DOLLAR,
         is_asking=runners.is_asking(name, budget.now),
         reached_daily_limit=reached_limit.value if reached_limit else None,
+        assumed_dollars=_sum_assumed_dollars(_list_attempts_ended_today(budget)),
+        obstacle=explain_pause_or_fault(budget),
     )
+
+
+def _list_attempts_ended_today(budget: ProfileBudget) -> list[AgentAttempt]:
+    return [
+        attempt
+        for run in AGENT_RUNS.of(budget.state).values()
+        for attempt in run.attempts
+        if attempt.profile == budget.profile and (attempt.ended or 0) // DAY == budget.now // DAY
+    ]
+
+
+def _sum_assumed_dollars(attempts: Iterable[AgentAttempt]) -> float:
+    """Return what was charged for those of ``attempts`` whose agent reported no cost."""
+    return sum(attempt.cost or 0 for attempt in attempts if attempt.estimated) / MICROS_PER_DOLLAR
 
 
 def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
@@ -112,4 +132,5 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
         exact_ending=ending.value if ending else None,
         needs=need.value if need else None,
         pull_request=str(caller.format_item_name(visible_pull)) if visible_pull else None,
+        assumed_dollars=_sum_assumed_dollars(run.attempts),
     )
