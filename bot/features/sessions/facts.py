@@ -15,10 +15,11 @@ from bot.state.feature_tables.sessions import (
     RestoreSource,
     SessionParticipant,
     SessionRecord,
+    list_item_sessions,
 )
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
-from bot.vocabulary import Index, Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
 @kind("session-opened")
@@ -51,6 +52,15 @@ class SessionNoted(Fact):
     by: ClaimHolder
     note_kind: NoteKind
     words: Span
+
+
+@kind("session-notes-moved")
+class SessionNotesMoved(Fact):
+    """The fact that logged notes of ``item``'s sessions use copies of their words from now on."""
+
+    item: IssueId
+    copies: tuple[tuple[Span, TextId], ...]
+    """The words of each note, paired with the id of their copy."""
 
 
 @kind("session-erased")
@@ -124,6 +134,16 @@ def _append_note(session: SessionRecord, fact: SessionNoted, now: Instant) -> Se
     )
 
 
+def _move_notes(branch: State, fact: SessionNotesMoved, index: Index, now: Instant) -> None:
+    copies = dict(fact.copies)
+    for session_id, session in list_item_sessions(fact.item, branch):
+        logged = tuple(
+            note.move_to_copy(copies[note.words]) if note.words in copies else note
+            for note in session.logged
+        )
+        SESSIONS.put(branch, session_id, replace(session, logged=logged), index)
+
+
 def _make_update_fold(
     fact_type: type[SessionUpdateFact],
     update: Callable[[SessionRecord, SessionUpdateFact, Instant], SessionRecord],
@@ -144,6 +164,7 @@ FOLDS = (
     FactFold(SessionOpened, _store_new_session),
     _make_update_fold(SessionJoined, _add_participant),
     _make_update_fold(SessionNoted, _append_note),
+    FactFold(SessionNotesMoved, _move_notes),
     _make_update_fold(
         SessionErased,
         lambda session, fact, now: replace(session, erasures=session.erasures + fact.erasures),

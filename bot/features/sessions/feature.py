@@ -1,6 +1,6 @@
 """Registers the feature for the sessions that people and agents share."""
 
-from bot.features.sessions import expiry, rules
+from bot.features.sessions import expiry, rules, transfer
 from bot.features.sessions.commands import COMMAND_SPEC
 from bot.features.sessions.events import EVENTS
 from bot.features.sessions.facts import FOLDS
@@ -17,7 +17,7 @@ SHARING = Feature(
     tables=(SESSIONS,),
     message_renderers=MESSAGE_RENDERERS,
     log_descriptions=LOG_DESCRIPTIONS,
-    rules=(rules.answer_session_call, expiry.advance_session_expiry),
-    workers=(expiry.AgeWatcher,),
+    rules=(rules.answer_session_call, expiry.advance_session_expiry, transfer.record_copied_notes),
+    workers=(expiry.AgeWatcher, transfer.NoteCopier),
     event_sources=EVENTS,
 )

@@ -1,4 +1,4 @@
-"""The inbounds about sessions other than comments: calls of agents and of the terminal, and expiry timers."""
+"""The inbounds about sessions other than comments: calls of agents and of the terminal, timers, and copied notes."""
 
 from enum import StrEnum
 
@@ -8,7 +8,7 @@ from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId, Yjs
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import RestoreSource
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, TextId
 
 
 class SessionVerb(StrEnum):
@@ -42,6 +42,15 @@ class SessionCalled(FeatureInbound):
     note_kind: NoteKind = NoteKind.NOTE
     words: Span | None = None
     erasures: tuple[YjsRangeErasure, ...] = ()
+
+
+@kind("session-notes-copied")
+class SessionNotesCopied(FeatureInbound):
+    """The inbound that brings copies of logged notes of ``item``'s sessions, since a transfer erases their texts."""
+
+    item: IssueId
+    copies: tuple[tuple[Span, TextId], ...]
+    """The words of each note, paired with the id of their copy."""
 
 
 @kind("session-due")

@@ -1,7 +1,7 @@
 """The texts of refusals, for threads and for agents, and the descriptions of session entries for `ecos why`."""
 
 from bot.features.sessions import facts
-from bot.features.sessions.inbounds import SessionCalled, SessionDue
+from bot.features.sessions.inbounds import SessionCalled, SessionDue, SessionNotesCopied
 from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables import sessions
@@ -37,6 +37,16 @@ LOG_DESCRIPTIONS = (
     ),
     LogDescription(
         SessionDue, lambda inbound, log: f"session {inbound.session} has reached an age limit"
+    ),
+    LogDescription(
+        SessionNotesCopied,
+        lambda inbound, log: (
+            f"session notes of {log.format_item(inbound.item)} were copied after a transfer"
+        ),
+    ),
+    LogDescription(
+        facts.SessionNotesMoved,
+        lambda fact, log: f"the sessions of {log.format_item(fact.item)} keep their notes",
     ),
     LogDescription(facts.SessionOpened, _describe_session_opened),
     LogDescription(

@@ -52,6 +52,17 @@ class LoggedNote:
     at: Instant
     kind: NoteKind
     words: Span
+    original_key: str | None = None
+    """The key that the note had before a transfer copied its words. So the note keeps its id and its order."""
+
+    @property
+    def key(self) -> str:
+        return self.original_key or f"{self.by}/{self.words.text[-16:]}{self.words.start:06}"
+
+    def move_to_copy(self, copy: TextId) -> "LoggedNote":
+        """Return the same note with its words in the text ``copy``, which contains nothing else."""
+        words = Span(copy, 0, self.words.end - self.words.start)
+        return replace(self, words=words, original_key=self.key)
 
     def load_note(self, get_text: Callable[[TextId], str | None]) -> Note | None:
         """Return the note with its text, which ``get_text`` looks up, or None if the text was erased."""
@@ -60,9 +71,7 @@ class LoggedNote:
         if text is None:
             return None
         text = text[span.start : span.end].encode(errors="replace").decode()
-        return Note(
-            self.at, f"{self.by}/{span.text[-16:]}{span.start:06}", self.by, self.kind, text
-        )
+        return Note(self.at, self.key, self.by, self.kind, text)
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,18 +6,21 @@ from typing import Any
 import pytest
 
 from bot.errors import Outage
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.sessions import transfer
 from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.inbounds import SessionVerb as Verb
 from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
 from bot.features.sessions.rules import evaluate_session_call
 from bot.features.sessions.texts import render_refusal
-from bot.features.sessions.tools.arguments import SessionNote
+from bot.features.sessions.tools.arguments import SessionErase, SessionNote
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.orchestrator.sync.erase_worker import find_notes_to_copy
 from bot.record.payload import Received
 from bot.record.session import Note, NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
-from bot.record.text import Span, make_salted_text
+from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables import sessions
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import (
@@ -29,6 +32,7 @@ from bot.state.feature_tables.sessions import (
     SessionRecord,
     load_logged_notes,
 )
+from bot.state.pending import DueErasure
 from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
 from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import parse_events, request_events
@@ -36,6 +40,7 @@ from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 CHORE, ONE, TWO = "WAZAA#31", SessionId("00000001"), SessionId("00000002")
+OTHER, MOVED = "FLUENCE#20", "FLUENCE#21"
 
 
 class Team(AgentHarness):
@@ -266,7 +271,8 @@ def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
 
     shown = team.asks("show", "FLUENCE#21")
     assert "`by tool`" in shown
-    assert "Notes erased from the log: 1." in shown
+    assert "`commented`" in shown
+    assert "erased" not in shown
 
 
 def test_notes_of_one_comment_keep_their_order() -> None:
@@ -274,3 +280,100 @@ def test_notes_of_one_comment_keep_their_order() -> None:
     team.says("tom", CHORE, f"/ecos session todo {task}\n/ecos session done {task}")
 
     assert "- done: " in team.asks("show")
+
+
+def transfer_chore(team):
+    team.does(acts.TransferIssue, "anna", CHORE, parse_issue_name(OTHER).repo)
+    team.run_until_idle()
+    assert not team.state.erasing
+
+
+def load_notes(team):
+    return load_logged_notes(team.session().logged, team.history.get_text)
+
+
+def is_stored(team, word):
+    return bool(team.history.search_texts([word], 0, team.state.applied))
+
+
+@pytest.mark.parametrize("strategy", NoteConsistencyStrategy)
+def test_transferred_notes_stay_the_same_and_can_be_erased(strategy, monkeypatch):
+    monkeypatch.setattr(transfer, "MAX_COPIES_PER_ENTRY", 2)
+    team = Team(strategy)
+    old_item = team.id(CHORE)
+    team.call("ada", SessionNote(ONE, "by tool"))
+    team.says("tom", CHORE, "Aside\n/ecos session note walrus\n/ecos session finding narwhal")
+    before = load_notes(team)
+
+    transfer_chore(team)
+
+    assert load_notes(team) == before
+    old_place = Place(old_item.repo, old_item.number)
+    assert not team.history.find_texts_at_place(old_place, team.state.applied, 1)
+    assert not is_stored(team, "Aside")
+
+    assert team.call("terminal", SessionErase(ONE, before[-2].id))["ok"]
+    assert (is_stored(team, "walrus"), is_stored(team, "narwhal")) == (False, True)
+    team.does(acts.DeleteIssue, "anna", MOVED)
+    team.run_until_idle()
+    assert not is_stored(team, "narwhal")
+
+
+def test_note_from_another_thread_is_still_erased_with_its_comment():
+    team = Team()
+    comment = team.say("anna", OTHER, f"/ecos session --issue {CHORE} note walrus")
+    team.settle()
+    transfer_chore(team)
+    assert team.notes(team.session()) == ["walrus"]
+
+    team.act(acts.DeleteComment("anna", comment))
+    team.run_until_idle()
+    assert not is_stored(team, "walrus")
+
+
+def test_note_for_another_issue_outlives_the_transfer_of_its_thread():
+    team = Team()
+    team.asks("create", OTHER)
+    team.says("anna", CHORE, f"/ecos session --issue {OTHER} note walrus")
+    transfer_chore(team)
+
+    assert "`walrus`" in team.asks("show", OTHER)
+
+
+def test_note_of_a_deleted_comment_is_not_copied_while_its_erasure_is_pending():
+    team = Team()
+    team.says("tom", CHORE, "/ecos session note walrus")
+    item = team.id(CHORE)
+    old_place = Place(item.repo, item.number)
+    erasure = DueErasure(team.state.applied, "cause", "reason")
+    state = team.state.create_branch()
+    state.moved = state.moved.set(item, team.id(OTHER))
+    state.erasing = state.erasing.set(old_place, erasure)
+    assert item in find_notes_to_copy(old_place, state, team.history)
+
+    for comment in team.history.find_stored_comments(item):
+        state.erasing = state.erasing.set(replace(old_place, comment=comment), erasure)
+    assert not find_notes_to_copy(old_place, state, team.history)
+
+
+def test_transferred_notes_are_hidden_with_their_new_repository():
+    team = Team()
+    team.call("ada", SessionNote(ONE, "walrus"))
+    transfer_chore(team)
+    assert "walrus" in team.asks(f"show {MOVED}", "WAZAA#29")
+
+    team.act(acts.ChangeVisibility("anna", parse_issue_name(OTHER).repo, Visibility.PRIVATE))
+    team.run_until_idle()
+    team.asks(f"show {MOVED}", "WAZAA#29")
+    assert "walrus" not in "".join(team.list_reply_texts("WAZAA#29"))
+
+
+def test_findings_of_a_closed_session_are_proposed_at_the_new_place():
+    team = Team()
+    team.says("tom", CHORE, "/ecos session finding walrus")
+    team.asks("close")
+    team.run_until_idle()
+    transfer_chore(team)
+
+    assert "walrus" in team.list_reply_texts(MOVED)[-1]
+    assert [draft.item for draft in OPEN_DRAFTS.of(team.state).values()] == [team.id(MOVED)]
