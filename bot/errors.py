@@ -32,6 +32,17 @@ class BrokenInvariant(EcosError):
     """A condition that must always hold does not; the replica stops instead of acting."""
 
 
+class RequestParked(UserMistake):
+    """ecos could not decide a command or call, which waits under ``cause`` until a person retries or drops it."""
+
+    def __init__(self, cause: str, reason: str) -> None:
+        super().__init__(
+            f"ecos could not handle this request ({reason}), so it did nothing and has parked it. "
+            f"`ecos parked retry {cause}` tries it again, and `ecos parked drop {cause}` gives it up."
+        )
+        self.cause = cause
+
+
 class NewerLedger(Misconfigured, BrokenInvariant):
     """The log contains data that only a newer ecos can read, so the operator has started the wrong version."""
 

@@ -96,7 +96,7 @@ class Calls:
         """Write ``inbound`` into the log, and wait for the decision about it.
 
         Return the call's cause, and the messages of the ``TerminalCommandAnswered`` that a rule must give it.
-        Raises UserMistake if the call is parked.
+        Raises RequestParked if the call is parked.
         """
         cause = f"call:{self.salt().hex()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))

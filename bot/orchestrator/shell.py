@@ -8,7 +8,7 @@ from typing import Protocol
 
 import structlog
 
-from bot.errors import UserMistake
+from bot.errors import RequestParked
 from bot.log.port import Fence
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import find_last_active_time
@@ -122,7 +122,7 @@ class Shell:
     async def wait_for_answer(self, cause: str) -> tuple[Message, ...]:
         """Wait for the reply to the command or call ``cause``, and return it. Start to wait before it is proposed.
 
-        Raises UserMistake as soon as it is parked. That is no Outage, since a caller that then retries by
+        Raises RequestParked as soon as it is parked. That is no Outage, since a caller that then retries by
         itself would only have one call after another parked.
         """
         future = self._answer_futures.setdefault(cause, asyncio.get_running_loop().create_future())
@@ -154,12 +154,7 @@ class Shell:
         waiting = self._context.state.waiting.get(cause)
         if future.done() or waiting is None or waiting.parked is None:
             return
-        future.set_exception(
-            UserMistake(
-                f"ecos could not handle this request ({waiting.parked}), so it did nothing and has parked it. "
-                f"`ecos parked retry {cause}` tries it again, and `ecos parked drop {cause}` gives it up."
-            )
-        )
+        future.set_exception(RequestParked(cause, waiting.parked))
 
     def _deliver_terminal_answer(self, decided: Decided) -> None:
         """Give the reply to the terminal, if that waits for this decision and the decision took effect."""

@@ -17,6 +17,8 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.vocabulary import Instant
 
+_CAUSE_PREFIX = "attempt:"
+
 
 def build_vanished_end_call(profile: str, booking: AttemptBooking, now: Instant) -> EndCalled:
     """Return the call that ends an attempt on behalf of a runner that has disappeared."""
@@ -47,7 +49,7 @@ class LostAttemptWatcher(FeatureWorker):
             deadlines = self._list_deadlines()
             for deadline, profile, booking in deadlines:
                 if deadline <= checked_at:
-                    cause = f"attempt:{booking.token}@{context.state.applied}"
+                    cause = f"{_CAUSE_PREFIX}{booking.token}@{context.state.applied}"
                     await context.propose(
                         Received(await self._build_end_call(profile, booking)), cause
                     )
@@ -77,8 +79,12 @@ class LostAttemptWatcher(FeatureWorker):
         """Return when each running attempt without an expiring claim counts as lost, with its profile and booking."""
         context = self._context
         state = self._context.state
+        # A runner's end that is parked must not hold its slot for good. The watcher's own is not repeated.
         ending_tokens = {
-            call.token for call in context.inbounds.values() if isinstance(call, EndCalled)
+            call.token
+            for cause, call in context.inbounds.items()
+            if isinstance(call, EndCalled)
+            and (cause.startswith(_CAUSE_PREFIX) or state.waiting[cause].parked is None)
         }
         return [
             (

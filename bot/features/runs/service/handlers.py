@@ -76,6 +76,7 @@ class RunService:
     ) -> None:
         self._calls = calls
         self._starter = AttemptStarter(calls, tools.backlog, tokens)
+        self._runner_calls = self._starter.runner_calls
         self._build_issue_context = tools.get_issue_context
         self._stale_work = tools.backlog.stale_work
         self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
@@ -208,7 +209,7 @@ class RunService:
             if _should_log_heartbeat(booking, new_booking) and not _find_interruption(
                 caller, booking
             ):
-                await self._calls.submit_and_await_decision(call)
+                await self._runner_calls.submit(call)
             if not params.text_digest:
                 # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
                 await self._stale_work.wait_until_fresh(
@@ -310,7 +311,7 @@ class RunService:
         ended = rules.build_attempt_ended(call, booking)
         need = rules.find_need_after_attempt(ended, booking, caller.state, caller.ports.now())
         texts = build_question_texts(self._calls, caller, item, need)
-        await self._calls.submit_and_await_decision(
+        await self._runner_calls.submit(
             replace(call, need=need, question=texts[0].id if texts else None),
             *texts,
             *delivered_texts,
@@ -364,7 +365,7 @@ class RunService:
         caller = await _build_agent_caller(caller, params.profile)
         repo = await caller.access.resolve_repository(caller.grant, params.repository)
         failure = AgentAttemptEnding(params.failure) if params.failure else None
-        await self._calls.submit_and_await_decision(
+        await self._runner_calls.submit(
             BaseCalled(caller.holder.agent, params.runner, repo, failure)
         )
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
@@ -382,8 +383,10 @@ class RunService:
             call = EndCalled(
                 item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars)
             )
-            if rules.decide_late_charge(call, caller.state):
-                await self._calls.submit_and_await_decision(call)
+            # If the end was parked, it already holds this cost, and the runner's slot must get free.
+            is_parked = self._runner_calls.is_parked(call)
+            if not is_parked and rules.decide_late_charge(call, caller.state):
+                await self._runner_calls.submit(call)
 
     async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""

@@ -6,7 +6,7 @@ from contextlib import suppress
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.backoff import compute_backoff
-from bot.errors import Outage, UserMistake
+from bot.errors import Outage, RequestParked
 from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.runs.branches import fetch_pull_from_github, get_head_branch_name
 from bot.record.fact import ItemObserved
@@ -124,7 +124,7 @@ class ConflictPoller:
         if github_pull is None or github_pull.mergeable is None or github_pull.head is None:
             return
         # A later poll asks again. A parked report must not fail the runner's request for work.
-        with suppress(Outage, UserMistake):
+        with suppress(Outage, RequestParked):
             if not github_pull.mergeable:
                 await self._calls.submit_and_await_decision(
                     ConflictSeen(pull, github_pull.head.sha)

@@ -46,6 +46,7 @@ from bot.features.runs.service.pull_lookups import (
     was_closed_unmerged,
 )
 from bot.features.runs.service.requesting import validate_joint_run
+from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.units import compute_remaining
 from bot.features.runs.texts import render_question
 from bot.features.runs.watcher import build_vanished_end_call
@@ -103,6 +104,7 @@ class AttemptStarter:
         self._calls = calls
         self._backlog = backlog
         self._tokens = tokens
+        self.runner_calls = RunnerCalls(calls)
         self.conflict_poller = ConflictPoller(calls)
         self.issue_changes = IssueChangeDetector()
         self._starts_in_progress = Counter[str]()
@@ -241,6 +243,9 @@ class AttemptStarter:
         if is_looking_for_work and (postponed_starts := self._map_postponed_starts(caller)):
             message = f"{message} {min(postponed_starts.values())}"
             may_find_work_soon = True
+        for item, advice in self.runner_calls.map_parked_issues().items():
+            if is_looking_for_work and item.repo in caller.works:
+                message = f"{message} {caller.format_item_name(item)} waits, since {advice}"
         if is_looking_for_work and (
             changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
         ):
@@ -272,8 +277,11 @@ class AttemptStarter:
         }
 
     def _list_postponed_issues(self, caller: Caller) -> set[IssueId]:
-        """Return the issues to skip for now, since their start is postponed or ecos has not read their last change."""
+        """Return the issues to skip for now, since their start is postponed, a call about them is parked, or
+        ecos has not read their last change.
+        """
         return {
+            *self.runner_calls.map_parked_issues(),
             *self._map_postponed_starts(caller),
             *self.issue_changes.list_issues_with_unread_changes(caller),
         }
@@ -335,7 +343,7 @@ class AttemptStarter:
             ):
                 secret = generate_token()
                 time = estimate_time_of_lost_attempt(booking, now)
-                await self._calls.submit_and_await_decision(
+                await self.runner_calls.submit(
                     BeatCalled(
                         item=item,
                         profile=profile,
@@ -348,7 +356,7 @@ class AttemptStarter:
                 if resumed_job := self._complete_job(caller, job, secret):
                     return replace_struct(resumed_job, resumed=True)
                 return None
-        await self._calls.submit_and_await_decision(build_vanished_end_call(profile, booking, now))
+        await self.runner_calls.submit(build_vanished_end_call(profile, booking, now))
         return None
 
     async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.RunnerJob | None:
@@ -405,9 +413,7 @@ class AttemptStarter:
         is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
         if is_named and budget.find_backoff(params.runner, item.repo):
             job = replace_struct(job, despite_base=True)
-        await self._calls.submit_and_await_decision(
-            replace(call, digest=hash_token(secret)), *texts
-        )
+        await self.runner_calls.submit(replace(call, digest=hash_token(secret)), *texts)
         return self._complete_job(caller, job, secret)
 
     def _build_start_call(

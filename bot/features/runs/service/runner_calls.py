@@ -1,0 +1,58 @@
+"""Writes the calls of runners into the log, so that a call that is parked holds up only its own issue."""
+
+from bot.api.calls import Calls
+from bot.errors import Outage, RequestParked
+from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
+from bot.record.text import Text
+from bot.vocabulary import IssueId, RepoId
+
+RunnerCall = StartCalled | BeatCalled | EndCalled | BaseCalled
+_CallKey = tuple[type[RunnerCall], IssueId | RepoId]
+
+
+def _build_key(call: RunnerCall) -> _CallKey:
+    return type(call), call.repo if isinstance(call, BaseCalled) else call.item
+
+
+class RunnerCalls:
+    """Submits the calls of runners, and remembers those that were parked until a person retries or drops them."""
+
+    def __init__(self, calls: Calls) -> None:
+        self._calls = calls
+        self._parked: dict[_CallKey, RequestParked] = {}
+        """The error of each parked call, by the call's type and its issue or repository."""
+
+    async def submit(self, call: RunnerCall, *texts: Text) -> None:
+        """Write ``call`` into the log, and wait for the decision about it.
+
+        Raises Outage if it is parked, since a runner stops all its agents at a UserMistake. The runner then
+        repeats the call, which is not written again while the first one waits.
+        """
+        key = _build_key(call)
+        if self.is_parked(call):
+            raise Outage(str(self._parked[key]))
+        try:
+            await self._calls.submit_and_await_decision(call, *texts)
+        except RequestParked as parked:
+            self._parked[key] = parked
+            raise Outage(str(parked)) from None
+
+    def is_parked(self, call: RunnerCall) -> bool:
+        """Return whether a call of the same type, about the same issue or repository, is parked."""
+        self._forget_settled_calls()
+        return _build_key(call) in self._parked
+
+    def map_parked_issues(self) -> dict[IssueId, str]:
+        """Return the issues that have a parked call, each with the message that says what to do."""
+        self._forget_settled_calls()
+        return {
+            subject: str(parked)
+            for (_, subject), parked in self._parked.items()
+            if isinstance(subject, IssueId)
+        }
+
+    def _forget_settled_calls(self) -> None:
+        waiting = self._calls.replica.state.waiting
+        self._parked = {
+            key: parked for key, parked in self._parked.items() if parked.cause in waiting
+        }
