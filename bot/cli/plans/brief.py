@@ -1,6 +1,7 @@
 """``ecos brief``: prints at most seven lines on what needs a person's attention. It changes nothing."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 import click
 
@@ -59,6 +60,8 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         start = Instant(0) if since is None else parse_since_option(since, now)
         if now and wall_clock() - now > DAY:
             print_safe_text(f"As of {format_minute(now)}, when the log ends.", err=True)
+        else:  # A runner that has stopped writes no entry, so only the clock shows that its work is idle.
+            audience = replace(audience, now=max(now, wall_clock()))
         staleness = find_staleness(fetch_bot_report(environment), ledger.state)
         warn_if_stale(staleness)
         all_signals = list_signals(audience)

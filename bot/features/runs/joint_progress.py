@@ -20,8 +20,8 @@ MAX_IDLE_TIME = Duration(15 * 60_000)
 def find_advancing_joint_plans(work: WorkModel, now: Instant | None) -> set[IssueId]:
     """Return the plans in whose joint run an issue that ``work`` sees is running, or can begin without a person.
 
-    ``now`` is None for a reader of the ledger. It cannot tell how long a run has been idle, so only running
-    issues count for it.
+    ``now`` is None for a reader of the ledger that has no clock, or whose log ended long ago. Then only running
+    issues count.
     """
     state = work.state
     running = {
