@@ -117,8 +117,6 @@ class IssueEvent(GitHubShape):
     issue: NumberedItem | None = None
     label: Label | None = None
     assignee: GitHubAccount | None = None
-    assigner: GitHubAccount | None = None
-    """Who made or removed an assignment. For these events, GitHub may name the assignee as the ``actor``."""
     sub_issue: RelatedItem | None = None
     parent_issue: RelatedItem | None = None
     blocked_by: RelatedItem | None = None

@@ -198,6 +198,12 @@ def planned(stage: ActionHarness, action: Action, method: str, path: str, **body
     )
 
 
+def an_assignment_taken_back(stage: ActionHarness) -> WriteTask:
+    action = Assign(stage.item, "anna")
+    stage.do(planned(stage, action, "POST", "/assignees", assignees=["anna"]))
+    return planned(stage, action, "DELETE", "/assignees", assignees=["anna"])
+
+
 def a_discovery(stage: ActionHarness) -> WriteTask:
     action = FileIssue(stage.item, ClaimHolder("ada"), TextId(""), None)
     return stage.task(action, plan=NewIssue("New"), text=TEXT)
@@ -467,6 +473,13 @@ CASES = {
         lambda s: planned(s, Assign(s.item, "anna"), "POST", "/assignees", assignees=["anna"]),
         lambda s: len(s.world.store.issues[s.item].assignees),
         1,
+    ),
+    "no assignment": Case(
+        (Assign, None),
+        "DELETE",
+        an_assignment_taken_back,
+        lambda stage: len(stage.world.store.issues[stage.item].assignees),
+        0,
     ),
     "a finished issue": Case(
         (Close, None),

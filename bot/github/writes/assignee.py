@@ -5,10 +5,15 @@ https://docs.github.com/rest/issues/assignees
 
 from typing import Any
 
-from bot.github.changes import IssueEvent, build_issue_events_call
-from bot.github.objects import parse_shape
+from bot.github.changes import build_issue_events_call
+from bot.github.objects import GitHubAccount, GitHubShape, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up
+from bot.github.writes.classify import (
+    CallSuccess,
+    RetryLater,
+    fetch_pages_and_classify,
+    postpone_or_give_up,
+)
 from bot.github.writes.single_call import send_planned_call
 from bot.github.writes.task import (
     FinalCheckResult,
@@ -20,10 +25,21 @@ from bot.github.writes.task import (
 from bot.vocabulary import IssueRef, UserId
 
 
+class _AssignmentEvent(GitHubShape):
+    """What an issue event says about an assignment. Its other fields are not read, so they may have any shape."""
+
+    event: str
+    actor: GitHubAccount | None = None
+    assignee: GitHubAccount | None = None
+    assigner: GitHubAccount | None = None
+    """Who made or removed the assignment. For these events, GitHub may name the assignee as the ``actor``."""
+
+
 async def write_assignee(task: WriteTask) -> WriteResult:
     """Send the call in ``task.plan``, which adds or removes one assignee.
 
-    Before a removal, GitHub is asked who made the assignment, since its webhook may not have arrived yet.
+    Before a removal, GitHub is asked who made the assignment, since its webhook may not have arrived yet. If
+    GitHub refuses to say, the assignment counts as ecos's own, as the state has it.
     """
     call = task.plan
     assert isinstance(call, Call)
@@ -31,10 +47,10 @@ async def write_assignee(task: WriteTask) -> WriteResult:
         issue = IssueRef(task.repo, task.action.item.number)
         events_call = build_issue_events_call(task.installation, issue)
         events = await fetch_pages_and_classify(task, events_call, _parse_events)
-        if not isinstance(events, CallSuccess):
+        if isinstance(events, RetryLater):
             return postpone_or_give_up(task, events)
         (login,) = call.body["assignees"]
-        if _is_assigned_by_other(login, events.body, task.me):
+        if isinstance(events, CallSuccess) and _is_assigned_by_other(login, events.body, task.me):
             return WritePerformed(events.status, as_of=task.as_of, already=True)
     return await send_planned_call(task, needs_recheck=True)
 
@@ -45,11 +61,13 @@ async def settle_assignee(task: WriteTask) -> SettleResult:
     return FinalCheckResult() if result is None or isinstance(result, WritePerformed) else result
 
 
-def _parse_events(body: Any) -> list[IssueEvent]:
-    return parse_shape(body, list[IssueEvent], "issue events")
+def _parse_events(body: Any) -> list[_AssignmentEvent]:
+    return parse_shape(body, list[_AssignmentEvent], "issue events")
 
 
-def _is_assigned_by_other(login: str, events: tuple[IssueEvent, ...], own_user: UserId) -> bool:
+def _is_assigned_by_other(
+    login: str, events: tuple[_AssignmentEvent, ...], own_user: UserId
+) -> bool:
     """Return whether the last of ``events`` about ``login`` is an assignment that ecos did not make."""
     for event in reversed(events):
         assignee = event.assignee.login if event.assignee else None

@@ -10,6 +10,8 @@ from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Nex
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
+from bot.lab.sandbox.endpoints import events
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
@@ -347,6 +349,27 @@ def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens
 
     assert wait_for_poll(harness).assignees(CHORE) == (["tom"] if by_hand else [])
     assert harness.status(CHORE) == ("assigned @tom" if by_hand else "free")
+
+
+def test_ending_a_claim_removes_the_assignment_if_github_refuses_to_list_the_events(
+    harness: AgentHarness,
+) -> None:
+    harness.says("tom", CHORE, "/ecos claim")
+    harness.world.faults = FaultPlan((Rule(Status(404), "GET", "/issues/31/events", times=99),))
+    harness.says("tom", CHORE, "/ecos release")
+    assert (harness.status(CHORE), harness.assignees(CHORE)) == ("free", [])
+
+
+def test_ending_a_claim_removes_the_assignment_despite_an_event_of_an_unknown_shape(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    harness.says("tom", CHORE, "/ecos claim")
+    build_event = events._event
+    odd_fields = {"sub_issue": {"number": 7, "repository": None}}
+    monkeypatch.setattr(events, "_event", lambda *args: build_event(*args) | odd_fields)
+    harness.say("tom", CHORE, "/ecos release")
+    harness.wait(5 * MINUTE)
+    assert harness.assignees(CHORE) == []
 
 
 def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: AgentHarness) -> None:
