@@ -102,12 +102,7 @@ def list_claim_actions(
                     if holder.agent
                     else Assign(item, holder.login)
                 )
-        elif (
-            old_claim
-            and new_claim
-            and new_claim.stage is ClaimStage.DONE
-            and new_claim != old_claim
-        ):
+        if new_claim and new_claim.stage is ClaimStage.DONE and new_claim != old_claim:
             yield Close(item, situation.now)
         if (
             old_claim

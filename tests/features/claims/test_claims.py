@@ -372,6 +372,12 @@ def test_ending_a_claim_removes_the_assignment_despite_an_event_of_an_unknown_sh
     assert harness.assignees(CHORE) == []
 
 
+def test_comment_that_claims_and_finishes_an_issue_closes_it(harness: AgentHarness) -> None:
+    harness.says("tom", CHORE, "/ecos claim\n/ecos done")
+    harness.wait(5 * MINUTE)
+    assert (harness.is_open(CHORE), harness.assignees(CHORE)) == (False, ["tom"])
+
+
 def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: AgentHarness) -> None:
     harness.says("tom", CHORE, "/ecos claim")
     harness.does(acts.Assign, "tom", CHORE, "anna")
