@@ -15,6 +15,7 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
+from bot.state.feature_tables.claims import GIVEN_BACK_BY
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -78,6 +79,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 def _fold_run_requested(branch: State, fact: RunRequested, index: Index, now: Instant) -> None:
     RUN_REQUESTS.put(branch, fact.item, replace(fact.request, at=now), index)
+    GIVEN_BACK_BY.drop(branch, fact.item, index)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

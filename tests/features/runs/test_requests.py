@@ -6,6 +6,7 @@ import pytest
 
 from bot.api.operation import CallerRight
 from bot.errors import UserMistake
+from bot.features.claims.tools.arguments import Claim, Release
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import INSPECT, PREVIEW, REQUEST
 from bot.features.runs.requests import RunCalled, ShownText
@@ -41,6 +42,17 @@ def test_issue_requested_by_the_operator_runs_without_the_required_label():
     assert job.item == planned.item
     assert harness.ask(runs.Beat(PROFILE, job.token, 1, text_digest=job.text_digest)).stop is None
     assert harness.next(2).job is None
+
+
+def test_issue_requested_by_the_operator_runs_although_the_agent_once_gave_it_back():
+    harness = RunHarness()
+    token = harness.call("ada", Claim(harness.issue))["token"]
+    harness.call("ada", Release(harness.issue, token))
+    next_request = runs.Next("ada", "laptop", plan=harness.plan)
+    assert harness.ask(next_request).job is None
+
+    harness.ask(runs.Request(harness.issue, "ada"))
+    assert harness.ask(next_request).job is not None
 
 
 def test_issue_named_by_an_agent_still_needs_the_required_label():

@@ -30,10 +30,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.runtime.freshness import FreshnessTracker
 from bot.record.payload import Payload
 from bot.record.policy import AgentRules
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    find_issues_given_back,
-)
+from bot.state.feature_tables.claims import CLAIMS, find_issues_given_back
 from bot.state.feature_tables.holds import find_newly_answered_issues
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
