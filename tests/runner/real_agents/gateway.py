@@ -91,8 +91,8 @@ class Gateway(ThreadingHTTPServer):
     """The path of the file that the model writes. The test must set it."""
     item = ""
     """The issue on which the model leaves its notes. If it is empty, the model leaves none."""
-    command = ""
-    """If it is set, the model runs only this shell command."""
+    commands = ()
+    """If there are any, the model runs only these shell commands, each in a step of its own."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -120,8 +120,8 @@ class Gateway(ThreadingHTTPServer):
         shell = find_tool(tools, _SHELL_TOOL_PATTERN)
         if shell is None:
             return []
-        if self.command:
-            return [build_shell_call(shell, self.command)]
+        if self.commands:
+            return [build_shell_call(shell, command) for command in self.commands]
         if write := find_tool(tools, _WRITE_TOOL_PATTERN):
             path = next(name for name in write.parameters if "path" in name.lower())
             calls = [Call(write, {path: str(self.file), "content": "ok\n"})]

@@ -1,5 +1,6 @@
 """Runs real coding agents with their shipped profiles and a scripted model. ``make test-agents`` starts it."""
 
+import asyncio
 import json
 import os
 import shutil
@@ -12,7 +13,7 @@ import pytest
 from bot.features.claims.operations import CONTEXT
 from bot.features.claims.tools.arguments import Context
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST, TOGETHER
+from bot.features.runs.operations import LIST, SET, TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.operations import TOOLS
@@ -150,6 +151,29 @@ async def test_unreachable_model_server_pauses_profile_without_counting_an_attem
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("ending", ["asked", "stopped"])
+async def test_interrupted_kilo_is_charged_its_real_cost(machine, gateway, ending):
+    set_up_agent(machine, "kilo", gateway.url)
+    started = machine.lab.folder / "started"
+    last_command = {
+        "asked": 'ecos ask "$ECOS_ITEM" "Which table?" --token "$ECOS_CLAIM"',
+        "stopped": f"touch '{started}'; sleep 100",
+    }[ending]
+    # Kilo leaves the step that a stop interrupts out of its cost, so one step comes before it.
+    gateway.commands = ("true", last_command)
+    await machine.parts.bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(dollars=5)))
+
+    running = asyncio.create_task(run_once(machine))
+    if ending == "stopped":
+        await machine.lab.until(started.exists)
+        machine.lab.act(acts.Comment(USER, API, 1, "/ecos stop"))
+
+    assert await running == [ending]
+    (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
+    assert 0 < run.dollars < 1
+
+
+@pytest.mark.long
 async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_together(
     tmp_path, gateway
 ):
@@ -167,9 +191,9 @@ async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_toge
         await machine.parts.bot.call(TOGETHER, runs.Together(plan))
         set_up_agent(machine, "kilo", gateway.url)
         machine.configure(test=(("sh", "-c", "test -f work.txt || cmp copy.txt ../api/work.txt"),))
-        gateway.command = (
+        gateway.commands = (
             f"if test $ECOS_ITEM = '{page}'; then cat ../api/work.txt > copy.txt; "
-            "else echo $ECOS_ITEM >> work.txt; fi"
+            "else echo $ECOS_ITEM >> work.txt; fi",
         )
 
         assert await run_once(machine, page) == ["pull-request"] * 3
