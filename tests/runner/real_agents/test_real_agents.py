@@ -191,10 +191,11 @@ async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_toge
         await machine.parts.bot.call(TOGETHER, runs.Together(plan))
         set_up_agent(machine, "kilo", gateway.url)
         machine.configure(test=(("sh", "-c", "test -f work.txt || cmp copy.txt ../api/work.txt"),))
-        gateway.commands = (
+        command = (
             f"if test $ECOS_ITEM = '{page}'; then cat ../api/work.txt > copy.txt; "
-            "else echo $ECOS_ITEM >> work.txt; fi",
+            "else echo $ECOS_ITEM >> work.txt; fi"
         )
+        gateway.commands = (command,)
 
         assert await run_once(machine, page) == ["pull-request"] * 3
 
