@@ -15,9 +15,9 @@ from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, FileKi
 from bot.vocabulary import RepoName
 
 _FILE_KIND_DESCRIPTIONS = {
-    FileKind.SERVER: "the file of the server",
-    FileKind.OWNER: "the file of an owner",
-    FileKind.REPOSITORY: "the file of a repository",
+    FileKind.SERVER: "the bot's own file",
+    FileKind.OWNER: "an owner's file",
+    FileKind.REPOSITORY: "a repository's file",
 }
 
 
@@ -61,7 +61,7 @@ def check_command(file: Path, kind: str | None, repository: str | None) -> int:
     has_errors = any(diagnostic.level == "error" for diagnostic in diagnostics)
     lines = [diagnostic.format_line(file) for diagnostic in diagnostics]
     if not has_errors:
-        lines.append(f"{file}: no errors, read as {_FILE_KIND_DESCRIPTIONS[file_kind]}")
+        lines.append(f"{file}: no errors (checked as {_FILE_KIND_DESCRIPTIONS[file_kind]})")
     show_result(
         {"file": file, "kind": file_kind, "valid": not has_errors, "remarks": diagnostics}, lines
     )

@@ -126,7 +126,7 @@ def _describe_runner_state(row: runs.ProfileRow) -> str:
     if row.running:
         return "busy"
     if not row.is_asking:
-        return f"none asks for work. If none runs, start one with `ecos run --agent {row.name}`."
+        return f"not connected. If you have not started one, run `ecos run --agent {row.name}`."
     if row.obstacle or row.reached_daily_limit:
         return "connected, but held up for the reason above"
     return "waits for work"

@@ -39,7 +39,9 @@ async def describe_questions(parts: RunnerParts, request: runs.Next) -> str:
         offers.append(f"to approve the text of {format_count(unapproved, 'issue')}")
     if unlabelled:
         offers.append(f"to label {format_count(unlabelled, 'issue')} {inspection.label}")
-    return f"On a terminal, the real run first offers {' and '.join(offers)}." if offers else ""
+    if not offers:
+        return ""
+    return f"Without --dry-run, this command first asks you whether {' and '.join(offers)}."
 
 
 async def _request_issue(parts: RunnerParts, item: str) -> None:

@@ -75,8 +75,8 @@ def decide_code_access(
     if not address:
         return {READS_CODE_VARIABLE: ""}, None  # a later model must not inherit it
     return {READS_CODE_VARIABLE: "true"}, (
-        f"To split a plan, ecos will send its comments and code of your repositories, private ones too, to {address}. "
-        f"To prevent that, set {READS_CODE_VARIABLE}=false."
+        f"To split a plan, ecos will send the plan's comments to {address}, and also code of your repositories, "
+        f"including private ones. To send neither, set {READS_CODE_VARIABLE}=false."
     )
 
 

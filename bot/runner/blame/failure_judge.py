@@ -67,7 +67,9 @@ class FailureJudge:
         )
         if not tokens:
             return None
-        detail = f"{ending.detail}, and does no better on a trivial task, so this does not count"
+        detail = (
+            f"{ending.detail}, and does no better on a trivial task, so this uses up no attempt"
+        )
         return AttemptResult(AgentAttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
     def _may_run_trial(self, job: launch.LaunchJob) -> bool:
@@ -90,7 +92,7 @@ class FailureJudge:
         if self._job.despite_base:
             return None
         if workspace.commit == workspace.base_commit and not self._job.joint:  # It ran on the base.
-            detail = f"{ending.detail} on {workspace.base}, so this does not count"
+            detail = f"{ending.detail} on {workspace.base}, so this uses up no attempt"
             return AttemptResult(
                 AgentAttemptEnding.SETUP_FAILED, detail, base=self._get_base(workspace)
             )
@@ -124,7 +126,7 @@ class FailureJudge:
             ):
                 add_to_log(job.log, f"=== {base.branch} fails too, but in another way")
                 return None
-        detail = f"{ending.detail}, as it does on {base.branch} without the agent's changes, so this does not count"
+        detail = f"{ending.detail}, as it does on {base.branch} without the agent's changes, so this uses up no attempt"
         return AttemptResult(AgentAttemptEnding(base_failure.stage), detail, base=base)
 
     def _get_base(self, workspace: Workspace) -> BaseCommit:
