@@ -49,14 +49,16 @@ def has_terminal() -> bool:
     """Return whether a person can type into standard input."""
     if sys.stdin is None or not sys.stdin.isatty():
         return False
+    is_console = True
     if sys.platform == "win32":
         import ctypes  # noqa: PLC0415 only Windows needs them
         import msvcrt  # noqa: PLC0415
 
         # There, NUL also counts as a terminal. Only a console has a mode.
         handle = ctypes.c_void_p(msvcrt.get_osfhandle(sys.stdin.fileno()))
-        return bool(ctypes.windll.kernel32.GetConsoleMode(handle, ctypes.byref(ctypes.c_ulong())))
-    return True
+        mode = ctypes.c_ulong()
+        is_console = bool(ctypes.windll.kernel32.GetConsoleMode(handle, ctypes.byref(mode)))
+    return is_console
 
 
 def shell_quote(word: str) -> str:
