@@ -127,7 +127,9 @@ class GroupSandbox(shell.Sandbox):
         async def receive() -> Message:
             return {"type": "http.request", "body": body}
 
-        self.writes[self._names[scope["server"][1]]] += 1
+        is_graphql_query = scope["path"].endswith("/graphql") and b"mutation" not in body
+        if not is_graphql_query:
+            self.writes[self._names[scope["server"][1]]] += 1
         expired = JSONResponse({"message": "Bad credentials"}, 401)
         await (self._app if self.tokens.is_set() else expired)(scope, receive, send)
 

@@ -64,9 +64,10 @@ def query_file(file: Path, sql: str, *values: object) -> list[Any]:
 
 
 def parse_state(saved: bytes) -> Any:
-    """Return the state in a snapshot as JSON, with the features' tables by name."""
+    """Return the state in a snapshot as JSON, with the features' tables and the keys' versions by name."""
     state = json.loads(saved)["state"]
-    return state | {"tables": {table["kind"]: table for table in state["tables"]}}
+    tables = {table["kind"]: table for table in state["tables"]}
+    return state | {"tables": tables, "versions": dict(state["versions"])}
 
 
 @pytest.mark.parametrize("left", POLLED)
