@@ -15,6 +15,8 @@ from itertools import count
 from pathlib import Path
 
 TICK_S, TICK_DOLLARS, TICKS = 0.1, 0.01, 15
+TRIAL_FILE_NAME = "ecos-trial.txt"
+"""The file of the runner's trivial task. It is written in a scratch folder, so it is no work that could be lost."""
 
 
 def append_to_journal(event: str, value: object = "") -> None:
@@ -49,10 +51,12 @@ def main() -> None:
         shared = Path("shared.txt")
         before = shared.read_text("utf-8") if shared.exists() else ""
         shared.write_text(re.sub(r"(?m)^[<=>]{7}.*\n", "", before) + f"{name}\n", "utf-8")
-    write_and_record_file(
-        f"{name}.txt", f"{name} BROKEN" if "HOPELESS" in prompt else name, commit=True
-    )
-    write_and_record_file(f"{name}-uncommitted.txt", f"More of {name}", commit=False)
+    if TRIAL_FILE_NAME in prompt:
+        Path(TRIAL_FILE_NAME).write_text("ok", "utf-8")
+    else:
+        text = f"{name} BROKEN" if "HOPELESS" in prompt else name
+        write_and_record_file(f"{name}.txt", text, commit=True)
+        write_and_record_file(f"{name}-uncommitted.txt", f"More of {name}", commit=False)
     spent = 0.0
     for _ in count() if "ENDLESS" in prompt else range(TICKS):
         if spent + TICK_DOLLARS > budget + 1e-9:
