@@ -31,7 +31,7 @@ class Ecos:
         else:
             path = Path(address) if kind == "sqlite" else None
             self._bus = import_module("bot.messaging.bus.sqlite").SqliteBus(path)
-        self._message = import_module("bot.messaging.bus.port").Message
+        self._message = import_module("bot.messaging.bus.port").BusMessage
         self._last: str | None = None
 
     async def publish(self, body: bytes) -> None:
