@@ -24,7 +24,7 @@ def test_status_says_whether_a_runner_asks_for_work():
     harness = RunHarness()
     harness.deliver(harness.job())
     harness.wait(MINUTE)
-    advice = f"start one with `ecos run --agent {PROFILE}`"
+    advice = f"If you have not started one, run `ecos run --agent {PROFILE}`"
     assert advice in describe_runner(harness)
 
     harness.next()

@@ -356,8 +356,12 @@ class IssueSelector:
 
 
 def _name_visible_issues(issues: Sequence[IssueId], caller: Caller) -> str:
-    """Return the names of the first ``issues`` that ``caller`` may see, with the number of the others."""
-    named_issues = [issue for issue in issues if issue.repo in caller.sees][:_MAX_NAMED_ISSUES]
+    """Return the names of the first ``issues`` that ``caller`` may see, with the number of the others.
+
+    The names are sorted, since the order of ``issues`` can depend on what happened in hidden repositories.
+    """
+    visible_issues = sorted(issue for issue in issues if issue.repo in caller.sees)
+    named_issues = visible_issues[:_MAX_NAMED_ISSUES]
     names = ", ".join(map(caller.format_item_name, named_issues))
     other_count = len(issues) - len(named_issues)
     return f"{names} and {other_count} more" if names and other_count else names
