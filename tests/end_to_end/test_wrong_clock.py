@@ -75,7 +75,7 @@ async def test_first_log_entry_is_not_timestamped_by_a_wrong_local_clock(tmp_pat
 
 
 @pytest.mark.long
-async def test_after_a_long_suspend_sessions_expire_but_claims_get_a_grace_period(
+async def test_after_a_long_suspend_sessions_get_their_warning_and_claims_a_grace_period(
     tmp_path: Path,
 ) -> None:
     async with (
@@ -87,9 +87,10 @@ async def test_after_a_long_suspend_sessions_expire_but_claims_get_a_grace_perio
             await create_sessions_and_claim(served)
         await wait_until_bot_idle(life, run)
         life.box.clock, clock.ahead = clock, 100 * DAY
-        while summarize_state(run)[0] != [True]:  # nobody calls: the bot asks GitHub by itself
+        # Nobody calls: the bot asks GitHub by itself.
+        while not all(session.warned for session in SESSIONS.of(run.bot.state).values()):
             assert not run.has_ended
             await asyncio.sleep(0.01)
         await wait_until_bot_idle(life, run)
 
-        assert summarize_state(run) == ([True], 1, False)
+        assert summarize_state(run) == ([False], 1, False)
