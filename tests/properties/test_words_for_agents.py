@@ -18,6 +18,7 @@ from bot.api import attributed_text, comments
 from bot.api.arguments import Arguments
 from bot.errors import UserMistake
 from bot.features.approvals import facts as approval_facts
+from bot.features.claims.repairs import evidence
 from bot.features.claims.tools import arguments as tools
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import PREVIEW
@@ -323,13 +324,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
         ),
     ),
     "the summary of a check is a maintainer's": (
-        (
-            attributed_text,
-            "AttributedText",
-            lambda words, by, origin, readable, real=attributed_text.AttributedText: real(
-                words, by, origin if by else "maintainer", readable
-            ),
-        ),
+        (evidence, "FailedCheck", lambda **fields: fields | {"origin": "maintainer"}),
     ),
     "notes of sessions are passed on": ((view, "format_note", lambda note: {"text": note.text}),),
 }
