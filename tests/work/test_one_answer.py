@@ -157,9 +157,7 @@ def check_what_is_kept(play: Play) -> None:
         reference for reference in play.items + play.pulls if not reference.startswith("Vault")
     ):
         play.statuses.add(work.get_status(harness.id(name)))
-        assert ("blocked" in harness.labels(name)) == bool(work.find_blockers(harness.id(name))), (
-            "label"
-        )
+        assert ("blocked" in harness.labels(name)) == work.is_blocked(harness.id(name)), "label"
     for item in (
         snapshot for snapshot in harness.state.items.values() if work.sees(snapshot.id.repo)
     ):
