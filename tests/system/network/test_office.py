@@ -264,8 +264,10 @@ async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_erro
 
 
 def test_third_party_libraries_get_same_proxy_and_certificate_settings(
-    environment, certificate, port
+    environment, certificate, port, monkeypatch
 ):
+    # The suite caches httpx's certificate authorities, which an earlier test may have loaded.
+    monkeypatch.setattr("httpx._transports.default.create_ssl_context", httpx.create_ssl_context)
     with serve_socks_proxy(port) as proxy:
         environment.update(all_proxy=f"socks://127.0.0.1:{proxy}", HTTP_PROXY="socks4://unused")
         environment["SSL_CERT_FILE"] = certificate
