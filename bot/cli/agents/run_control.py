@@ -110,6 +110,8 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     yield f"{row.name}: {state}"
     if row.obstacle:
         yield f"  {row.obstacle}"
+    elif row.paused and row.paused_until:  # An older bot sends no obstacle.
+        yield f"  {runs.explain_automatic_pause(row.name, row.paused, row.paused_until)}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
     if row.reached_daily_limit:

@@ -121,3 +121,20 @@ def test_dry_run_names_no_issue_of_a_repository_that_the_caller_does_not_see():
     caller = SimpleNamespace(sees={visible.repo}, format_item_name=lambda item: f"#{item.number}")
     assert _name_visible_issues([hidden, visible], caller) == "#8 and 1 more"
     assert _name_visible_issues([hidden], caller) == ""
+
+
+def test_status_explains_the_pause_that_an_older_bot_reports():
+    profile = runs.ProfileRow(
+        name=PROFILE,
+        limits=runs.ProfileLimits(),
+        running=0,
+        paused="quota",
+        paused_until="2026-11-05T20:00:00.000Z",
+        attempts=0,
+        seconds=0,
+        dollars=0,
+    )
+
+    explanation = [*_render_profile(profile)][1]
+
+    assert "The next try is at 2026-11-05T20:00:00Z" in explanation

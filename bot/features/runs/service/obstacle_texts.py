@@ -22,7 +22,6 @@ def explain_runner_obstacle(obstacle: StartObstacle, budget: ProfileBudget, runn
 
 
 def explain_pause_or_fault(budget: ProfileBudget) -> str:
-    """Return the sentences that say why the profile of ``budget`` has this ``pause``, and how to end it."""
     """Return what holds up the profile on any of its runners, or an empty string. Limits are left out."""
     if budget.pause:
         return explain_pause(budget.pause, budget)
