@@ -257,6 +257,17 @@ def test_adoption_proposal_counts_an_issue_that_becomes_blocked_without_a_new_li
     HiddenSetup(doings=("join", "See gerivdb/WAZAA#29", "leave")),
     HiddenSetup(exists=False),
 )
+@example(
+    VisibleSetup(
+        here=Visibility.PRIVATE,
+        hidden_master=True,
+        adopted=False,
+        personal=True,
+        said=(("anna", 29, "Depends on gerivdb/Vault#7\n\n/ecos link gerivdb/Vault#7"),),
+    ),
+    HiddenSetup(),
+    HiddenSetup(exists=False),
+)
 def test_writes_and_api_calls_in_a_visible_repository_do_not_depend_on_a_hidden_repository(
     opened: VisibleSetup, hidden: HiddenSetup, other_hidden: HiddenSetup
 ) -> None:

@@ -86,10 +86,29 @@ class ReaderWatcher(FeatureWorker):
                 await self._reread_revealed_texts()
             finally:
                 self._is_working = False
-            del self._waiting_writes[: len(writes)]
-            for _, signal in writes:
-                signal.set()
+            self._release_writes(served_count=len(writes))
             await self._wake.wait(self._next_rotation_at if self._fetch_times else None)
+
+    def _release_writes(self, served_count: int) -> None:
+        """Release the first ``served_count`` writes, and those that came during the pass and need no other list.
+
+        Otherwise these would wait for the lists of other writes, and a write in a hidden repository would
+        affect their order.
+        """
+        has_outdated_lists = bool(self._find_outdated_lists())
+        still_waiting = []
+        for position, (repos, signal) in enumerate(self._waiting_writes):
+            is_ready = not has_outdated_lists and all(map(self._is_list_fresh, repos))
+            if position < served_count or is_ready:
+                signal.set()
+            else:
+                still_waiting.append((repos, signal))
+        self._waiting_writes = still_waiting
+
+    def _is_list_fresh(self, repo: RepoId) -> bool:
+        """Return whether the readers of ``repo`` were fetched recently enough for a write."""
+        times = self._fetch_times.get(repo)
+        return times is not None and self._context.now < times.answered_at + MAX_AGE_BEFORE_WRITE
 
     async def _await_fresh_readers(self, repos: Iterable[RepoId]) -> None:
         """Return once the readers of ``repos`` are up to date, or GitHub has failed to list them."""
@@ -123,7 +142,7 @@ class ReaderWatcher(FeatureWorker):
         due = [
             repo
             for repo in sorted(written_in & self._fetch_times.keys())
-            if self._fetch_times[repo].answered_at + MAX_AGE_BEFORE_WRITE <= started_at
+            if not self._is_list_fresh(repo)
         ]
         # The rotation lets writes go first, or the number of hidden repositories would affect their order.
         if self._fetch_times and self._next_rotation_at <= started_at and not written_in:
