@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.split.plan_header import find_awaited_plans, is_plan
+from bot.features.split.plan_header import find_awaited_plans, is_plan, lists_work
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.text.entries import PlanOutline
 from bot.text.relations import build_grammar_settings
@@ -111,11 +111,23 @@ def test_dependencies_on_other_plan_documents_are_extracted(source, plans):
     [
         ("- [ ] Saw", True),
         ("# PRD-004 Shelves\nWe need shelves.", True),
-        ("# Shelves\nInstall it with pip.", False),
+        ("# Shelves", False),
         ("# Tasks: [FEATURE NAME]\n- [ ] T001 Sample", False),
         ("# ADR-002 Wood\n## Validation\n- [ ] Agreed", False),
         ("", False),
     ],
 )
-def test_checklists_and_prds_are_plans_but_readmes_templates_and_adrs_are_not(source, expected):
+def test_checklists_and_prose_are_plans_but_templates_and_adrs_are_not(source, expected):
     assert is_plan(source) is expected
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("- [ ] Saw", True),
+        ("# PRD-004 Shelves\nWe need shelves.", False),
+        ("# Shelves\nInstall it with pip.", False),
+    ],
+)
+def test_prose_lists_no_work_whatever_its_title(source, expected):
+    assert lists_work(source) is expected

@@ -7,7 +7,7 @@ from bot.features.plan_files.arguments import PlanText
 from bot.features.plan_files.defusing import defuse_markdown, defuse_title
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
-from bot.features.split.plan_header import is_plan
+from bot.features.split.plan_header import is_plan, lists_work
 from bot.github.writes.marker import hash_text
 from bot.text.hidden_text import strip_terminal_escapes
 from bot.text.markdown.document import BlockKind
@@ -45,14 +45,14 @@ def build_plan_text(path: str, content: str) -> PlanText:
     is_cut = not fits_in_issue(text)
     if is_cut:
         text = defuse_markdown(cut_to_fit(text))
-    if not is_plan(text, may_be_prose=True):
+    if not is_plan(text):
         raise FileRefused(
             path,
             FileRefusalReason.NO_PLAN,
             "it does not look like a plan. A plan describes work, in prose or in a list. "
             "Templates and records of decisions are not plans",
         )
-    if is_outline and not is_plan(text):
+    if is_outline and not lists_work(text):
         raise FileRefused(
             path,
             FileRefusalReason.PROSE_TOO_LONG,

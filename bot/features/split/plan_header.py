@@ -44,17 +44,15 @@ _NON_REPOSITORY_WORD = compile_lazily(
     r"and|et|or|ou|the|le|la|les|du|de|of|on|see|voir|after|apres|après|puis|then|requires|needs|-",
     re.IGNORECASE,
 )
-_PLAN_KIND_WORD = compile_lazily(
-    r"\b(?:prd|epics?|moc|intent|plan|roadmap|feuille de route|tasks|taches|proposal|spec(?:ification)?)\b"
-)
 _DECISION_RECORD_TITLE = compile_lazily(r"\W*adr\b")
 _PLACEHOLDER = compile_lazily(r"\[[A-Z]{3,}(?:[ _][A-Z]+)+\]|\{\{.*\}\}")
 """Matches a placeholder, as in the title of a template: "Tasks: [FEATURE NAME]"."""
 
 
-def is_plan(source: str, *, may_be_prose: bool = False) -> bool:
-    """Return whether ``source`` lists work or criteria, or calls itself a plan. With ``may_be_prose``, any text
-    below its headings is enough. A template or a decision record is no plan.
+def is_plan(source: str) -> bool:
+    """Return whether ``source`` lists work, or has any text below its headings.
+
+    A template or a decision record is no plan.
     """
     document = parse_markdown(source)
     places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), source)
@@ -63,13 +61,14 @@ def is_plan(source: str, *, may_be_prose: bool = False) -> bool:
     names = [normalize_words(name.replace("_", " ")) for name in (title, front_matter.get("type"))]
     if _PLACEHOLDER.search(title) or any(map(_DECISION_RECORD_TITLE.match, names)):
         return False
-    if any(
-        entry.is_work or entry.criterion
-        for entry in read_outline_entries(document, build_grammar_settings(), _MAX_ENTRY_CHARS)
-    ):
-        return True
-    has_content = any(not place.is_heading for place in places)
-    return has_content and (may_be_prose or any(map(_PLAN_KIND_WORD.search, names)))
+    return any(not place.is_heading for place in places) or lists_work(source)
+
+
+def lists_work(source: str) -> bool:
+    """Return whether ``source`` lists work or criteria. A plan that does not is written in prose."""
+    document = parse_markdown(source)
+    entries = read_outline_entries(document, build_grammar_settings(), _MAX_ENTRY_CHARS)
+    return any(entry.is_work or entry.criterion for entry in entries)
 
 
 def has_plan_ended(source: str) -> bool:

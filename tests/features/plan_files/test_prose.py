@@ -1,10 +1,17 @@
 """A plan file in prose is accepted if a language model can split it."""
 
 import asyncio
+from types import SimpleNamespace
 
 import pytest
 
 from bot.cli.main import main
+from bot.errors import UserMistake
+from bot.features.plan_files.master_issue import PlanFile
+from bot.features.plan_files.plan_text import build_plan_text
+from bot.features.plan_files.service.reading import require_splittable
+from bot.features.plan_files.shortening import MAX_PLAN_LINES
+from bot.vocabulary import RepoId
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.provider import Provider
 from tests.crews.split.script import (
@@ -42,6 +49,17 @@ async def test_prose_file_is_accepted_if_a_model_may_split_it(tmp_path, capfd, s
             await asyncio.to_thread(main, arguments, life.environment)
 
     assert 'ecos will open the master issue "Gift cards"' in capfd.readouterr().err
+
+
+@pytest.mark.parametrize("title", ["Gift cards", "Plan for gift cards", "Roadmap"])
+async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
+    prose = f"# {title}\n\nSell gift cards.\n"
+    file = PlanFile(build_plan_text("cards.md", prose), "cards.md", RepoId(1), None, None)
+
+    with pytest.raises(UserMistake, match="needs a language model"):
+        await require_splittable(file, SimpleNamespace(may_have_model=False))
+    with pytest.raises(UserMistake, match="too long for one issue"):
+        build_plan_text("cards.md", prose + "\nMany words about it.\n" * MAX_PLAN_LINES)
 
 
 @pytest.mark.long

@@ -7,7 +7,7 @@ from bot.config.plain_text import NotTextError, decode_text
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.split.plan_header import is_plan
+from bot.features.split.plan_header import lists_work
 from bot.github.files.contents import MAX_CONTENT_BYTES, build_contents_call, read_contents
 from bot.github.files.tree import build_newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
@@ -60,7 +60,7 @@ async def read_plan_file(
 
 async def require_splittable(file: PlanFile, ports: Ports) -> None:
     """Raise UserMistake if ``file`` is written in prose, and there is no model to split it."""
-    if not ports.may_have_model and not await asyncio.to_thread(is_plan, file.plan.text):
+    if not ports.may_have_model and not await asyncio.to_thread(lists_work, file.plan.text):
         raise FileRefused(
             file.path,
             FileRefusalReason.NEEDS_MODEL,
