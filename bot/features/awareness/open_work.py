@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 
-from bot.features.awareness.runner_faults import FaultOccurrence, find_runner_faults
+from bot.features.runs.faults import FaultOccurrence, find_runner_faults
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link

@@ -7,6 +7,7 @@ import pytest
 from bot.cli.agents.run_control import _format_run_row, _render_profile
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.issue_selector import _name_visible_issues
+from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY, IssueId
 from tests.features.claims.harness import MINUTE
@@ -71,6 +72,18 @@ def test_failing_base_shows_in_the_status_and_its_advice_follows_the_counts():
     assert describe_runner(harness) == HELD_UP
     message = harness.next().message
     assert "fails its set-up or tests. The runner tests that branch again" in message
+
+
+def test_failing_base_on_which_no_issue_waits_does_not_hold_up_the_runner():
+    harness = RunHarness()
+    only_issue = "FLUENCE#20"
+    harness.end(harness.job(plan=None, issue=only_issue), AgentAttemptEnding.BASE_FAILED)
+    assert describe_runner(harness) == HELD_UP
+
+    harness.does(acts.CloseIssue, "anna", only_issue)
+
+    harness.next(plan=None, issue=only_issue)
+    assert describe_runner(harness) == "  runner: waits for work"
 
 
 def test_status_marks_a_cost_that_is_only_assumed():

@@ -91,7 +91,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         is_asking=runners.is_asking(name, budget.now),
         reached_daily_limit=reached_limit.value if reached_limit else None,
         assumed_dollars=_sum_assumed_dollars(_list_attempts_ended_today(budget)),
-        obstacle=explain_pause_or_fault(budget),
+        obstacle=explain_pause_or_fault(budget, caller.build_work_model()),
     )
 
 

@@ -1,9 +1,11 @@
 """Words the pauses, faults and limits that hold up a profile, for the dry run and for ``ecos run status``."""
 
 from bot.features.runs import arguments as types
+from bot.features.runs.faults import find_runner_faults
 from bot.features.runs.limits import ProfileBudget, StartObstacle
 from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.attempts import ProfilePause, RunnerBackoff
+from bot.work.status import WorkModel
 
 
 def explain_runner_obstacle(obstacle: StartObstacle, budget: ProfileBudget, runner: str) -> str:
@@ -21,7 +23,7 @@ def explain_runner_obstacle(obstacle: StartObstacle, budget: ProfileBudget, runn
     )
 
 
-def explain_pause_or_fault(budget: ProfileBudget) -> str:
+def explain_pause_or_fault(budget: ProfileBudget, work: WorkModel) -> str:
     """Return what holds up the profile on any of its runners, or an empty string. Limits are left out."""
     if budget.pause:
         return explain_pause(budget.pause, budget)
@@ -29,7 +31,9 @@ def explain_pause_or_fault(budget: ProfileBudget) -> str:
     for backoff in backoffs:
         if backoff.repo is None:
             return _explain_missing_program(budget.profile, backoff)
-    if any(backoff.repo in budget.state.repositories for backoff in backoffs):
+    repos = {backoff.repo for backoff in backoffs if backoff.repo}
+    faults = find_runner_faults(work, repos, budget.now).values() if repos else ()
+    if any(fault.attempt.profile == budget.profile for fault in faults):
         return "A fault holds up the work in at least one repository. `ecos brief` names the fault."
     return ""
 

@@ -1,6 +1,6 @@
 """Finds the faults that pause a runner's profile or hold up a repository.
 
-The brief shows one line for each of these faults.
+The brief shows one line for each of these faults, and ``ecos run status`` says whether there is one.
 """
 
 from collections.abc import Collection, Iterator
