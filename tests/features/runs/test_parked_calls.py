@@ -3,6 +3,8 @@
 import pytest
 
 from bot.errors import Outage
+from bot.features.runs.operations import PREVIEW
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.decide import decision_worker
 from bot.record.clients import AgentAttemptEnding
 from bot.state.views import list_parked_causes
@@ -55,3 +57,30 @@ def test_slot_goes_on_when_the_claim_of_a_parked_ending_has_expired(monkeypatch)
     assert end_attempt().message == "The attempt had ended already."
     assert len(list_parked_causes(harness.state)) == 1
     assert harness.job().item.endswith(harness.issues[1])
+
+
+def test_real_cost_replaces_the_assumed_one_while_the_ending_stays_parked(monkeypatch):
+    harness = RunHarness()
+    harness.limit(dollars=5)
+    job = harness.job(lasting=300)
+
+    def end_attempt():
+        return harness.end(job, AgentAttemptEnding.NO_CHANGE, seconds=9, dollars=1)
+
+    park_call(end_attempt, monkeypatch)
+    harness.wait(20 * MINUTE)
+    end_attempt()
+
+    (run,) = harness.listing().runs
+    assert (run.dollars, run.assumed_dollars) == (1, 0)
+
+
+def test_dry_run_says_that_it_skips_an_issue_with_a_parked_call(monkeypatch):
+    harness = RunHarness()
+
+    park_call(harness.next, monkeypatch)
+
+    preview = harness.run(harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW))
+    assert not preview.jobs
+    assert f"{harness.issues[0]} waits, since" in preview.message
+    assert "ecos parked retry" in preview.message

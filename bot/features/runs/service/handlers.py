@@ -9,7 +9,7 @@ from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import SLOW_OPERATION_WAIT_SECONDS
 from bot.config.values import quote_for_error
-from bot.errors import Outage, UserMistake
+from bot.errors import Outage, RequestParked, UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Context
 from bot.features.claims.tools.service import ClaimTools
@@ -383,10 +383,10 @@ class RunService:
             call = EndCalled(
                 item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars)
             )
-            # If the end was parked, it already holds this cost, and the runner's slot must get free.
-            is_parked = self._runner_calls.is_parked(call)
-            if not is_parked and rules.decide_late_charge(call, caller.state):
-                await self._runner_calls.submit(call)
+            if rules.decide_late_charge(call, caller.state):
+                # A parked call keeps the cost for a retry, and the runner's slot must get free.
+                with suppress(RequestParked):
+                    await self._calls.submit_and_await_decision(call)
 
     async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""

@@ -29,18 +29,14 @@ class RunnerCalls:
         repeats the call, which is not written again while the first one waits.
         """
         key = _build_key(call)
-        if self.is_parked(call):
+        self._forget_settled_calls()
+        if key in self._parked:
             raise Outage(str(self._parked[key]))
         try:
             await self._calls.submit_and_await_decision(call, *texts)
         except RequestParked as parked:
             self._parked[key] = parked
             raise Outage(str(parked)) from None
-
-    def is_parked(self, call: RunnerCall) -> bool:
-        """Return whether a call of the same type, about the same issue or repository, is parked."""
-        self._forget_settled_calls()
-        return _build_key(call) in self._parked
 
     def map_parked_issues(self) -> dict[IssueId, str]:
         """Return the issues that have a parked call, each with the message that says what to do."""

@@ -232,28 +232,16 @@ class AttemptStarter:
         busy = (
             get_profile_account(profile, caller.state).running or self._starts_in_progress[profile]
         )
-        is_looking_for_work = reason in ("nothing-ready", STALE_REASON) or (
-            reason in ("backoff", "paused")
-            and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
-        )
+        is_looking_for_work = self._is_looking_for_work(caller, params, reason)
         is_catching_up = staleness is not None and not staleness.is_lasting
-        may_find_work_soon = is_looking_for_work and (
-            is_catching_up or bool(self.conflict_poller.find_next_poll_time(caller))
+        may_find_work_soon = is_looking_for_work and bool(
+            is_catching_up
+            or self.conflict_poller.find_next_poll_time(caller)
+            or self._map_postponed_starts(caller)
+            or self.issue_changes.list_issues_with_unread_changes(caller)
         )
-        if is_looking_for_work and (postponed_starts := self._map_postponed_starts(caller)):
-            message = f"{message} {min(postponed_starts.values())}"
-            may_find_work_soon = True
-        for item, advice in self.runner_calls.map_parked_issues().items():
-            if is_looking_for_work and item.repo in caller.works:
-                message = f"{message} {caller.format_item_name(item)} waits, since {advice}"
-        if is_looking_for_work and (
-            changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
-        ):
-            message = (
-                f"{caller.format_item_name(changed_issues[0])} has changed on GitHub, "
-                "and waits until ecos has read that."
-            )
-            may_find_work_soon = True
+        if is_looking_for_work:
+            message = self._explain_postponed_issues(caller, message)
         return types.NextResult(
             slots=slots,
             reason=reason,
@@ -262,6 +250,26 @@ class AttemptStarter:
             takes_can_join=True,
             waiting=_list_waiting_repositories(caller, params.runner),
         )
+
+    def _is_looking_for_work(self, caller: Caller, params: types.Next, reason: str) -> bool:
+        """Return whether the slot could start an issue, although it got none for this ``reason``."""
+        return reason in ("nothing-ready", STALE_REASON) or (
+            reason in ("backoff", "paused")
+            and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
+        )
+
+    def _explain_postponed_issues(self, caller: Caller, message: str) -> str:
+        """Return ``message``, which says that nothing can start, with the reasons why issues are skipped for now."""
+        if changed_issues := self.issue_changes.list_issues_with_unread_changes(caller):
+            name = caller.format_item_name(changed_issues[0])
+            return f"{name} has changed on GitHub, and waits until ecos has read that."
+        sentences = [message]
+        if postponed_starts := self._map_postponed_starts(caller):
+            sentences.append(min(postponed_starts.values()))
+        for item, advice in self.runner_calls.map_parked_issues().items():
+            if item.repo in caller.works:
+                sentences.append(f"{caller.format_item_name(item)} waits, since {advice}")
+        return " ".join(sentences)
 
     def _map_postponed_starts(self, caller: Caller) -> dict[IssueId, str]:
         """Return the issues that the caller's profile skips for now, each with the reason."""
@@ -524,7 +532,9 @@ class AttemptStarter:
             if item is None or is_standing_back(state):
                 if jobs:
                     break
-                _, message = await self._explain_no_work(caller, params, is_preview=True)
+                reason, message = await self._explain_no_work(caller, params, is_preview=True)
+                if self._is_looking_for_work(caller, params, reason):
+                    message = self._explain_postponed_issues(caller, message)
                 return types.DryRunResult((), message)
             tried.add(item)
             if not await self._is_text_trusted(caller, item):
