@@ -47,6 +47,10 @@ class _FetchTimes:
     answered_at: Instant = Instant(0)
 
 
+def _has_same_repositories_and_policy(before: State, after: State) -> bool:
+    return before.repositories is after.repositories and before.policy_hash == after.policy_hash
+
+
 class ReaderWatcher(FeatureWorker):
     """The worker that keeps the list of readers of each private repository up to date.
 
@@ -80,25 +84,27 @@ class ReaderWatcher(FeatureWorker):
         context.watch_state(lambda state: state.policy_hash, self._wake)
         while True:
             writes = [*self._waiting_writes]
+            state_at_start = context.state
             self._is_working = True
             try:
                 await self._refresh_due_lists({repo for repos, _ in writes for repo in repos})
                 await self._reread_revealed_texts()
             finally:
                 self._is_working = False
-            self._release_writes(served_count=len(writes))
+            self._release_writes(len(writes), state_at_start)
             await self._wake.wait(self._next_rotation_at if self._fetch_times else None)
 
-    def _release_writes(self, served_count: int) -> None:
+    def _release_writes(self, served_count: int, state_at_start: State) -> None:
         """Release the first ``served_count`` writes, and those that came during the pass and need no other list.
 
         Otherwise these would wait for the lists of other writes, and a write in a hidden repository would
-        affect their order.
+        affect their order. If the repositories or the policy changed during the pass, they wait for the next.
         """
-        has_outdated_lists = bool(self._find_outdated_lists())
+        is_unchanged = _has_same_repositories_and_policy(state_at_start, self._context.state)
+        is_pass_current = is_unchanged and not self._find_outdated_lists()
         still_waiting = []
         for position, (repos, signal) in enumerate(self._waiting_writes):
-            is_ready = not has_outdated_lists and all(map(self._is_list_fresh, repos))
+            is_ready = is_pass_current and all(map(self._is_list_fresh, repos))
             if position < served_count or is_ready:
                 signal.set()
             else:
@@ -226,7 +232,7 @@ class ReaderWatcher(FeatureWorker):
         if not (state.policy.trust_same_readers or state.policy.trust):
             self._last_searched_state = State()
             return
-        if before.repositories is state.repositories and before.policy_hash == state.policy_hash:
+        if _has_same_repositories_and_policy(before, state):
             return
         self._last_searched_state = state
         if is_policy_inherited(state, context.history):
