@@ -38,16 +38,22 @@ class FaultOccurrence:
 
 
 def find_runner_faults(
-    work: WorkModel, repos: Collection[RepoId], now: Instant
+    work: WorkModel, repos: Collection[RepoId], now: Instant, only_profile: str | None = None
 ) -> dict[IssueId, FaultOccurrence]:
     """Map an open issue in ``repos`` to the latest occurrence of the fault that holds it up, for each lasting fault.
 
     Normally that is the issue at which the fault occurred. A failing base branch can outlast that issue, and
-    then another waiting issue represents the fault.
+    then another waiting issue represents the fault. With ``only_profile``, other profiles' faults are left out.
     """
     newest = _find_latest_occurrences(work, repos)
-    faults = {occurrence.item: occurrence for occurrence in newest.values()}
+    faults = {
+        occurrence.item: occurrence
+        for occurrence in newest.values()
+        if only_profile in (None, occurrence.attempt.profile)
+    }
     for profile, cause, repo in _list_failing_bases(work.state, now):
+        if only_profile not in (None, profile):
+            continue
         if repo not in repos or (profile, cause, repo) in newest:
             continue
         occurrence = _find_last_base_failure(profile, repo, work.state)

@@ -86,6 +86,19 @@ def test_failing_base_on_which_no_issue_waits_does_not_hold_up_the_runner():
     assert describe_runner(harness) == "  runner: waits for work"
 
 
+def test_each_profile_is_held_up_by_a_base_that_failed_for_both_at_one_issue():
+    harness = RunHarness()
+    harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
+    harness.ask(runs.Enroll("other"))
+    job = harness.ask(runs.Next("other", runner="laptop", plan=harness.plan)).job
+    harness.ask(runs.End("other", job.token, AgentAttemptEnding.BASE_FAILED))
+    harness.does(acts.CloseIssue, "anna", harness.issue)
+
+    obstacles = [profile.obstacle for profile in harness.listing().profiles]
+
+    assert ["A fault holds up" in obstacle for obstacle in obstacles] == [True, True]
+
+
 def test_status_marks_a_cost_that_is_only_assumed():
     harness = RunHarness()
     harness.limit(dollars=2)

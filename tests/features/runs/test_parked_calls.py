@@ -84,3 +84,15 @@ def test_dry_run_says_that_it_skips_an_issue_with_a_parked_call(monkeypatch):
     assert not preview.jobs
     assert f"{harness.issues[0]} waits, since" in preview.message
     assert "ecos parked retry" in preview.message
+
+
+def test_slot_goes_on_when_the_late_cost_is_parked_too(monkeypatch):
+    harness = RunHarness()
+    job = harness.job(lasting=300)
+    harness.wait(20 * MINUTE)
+    monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
+
+    result = harness.end(job, AgentAttemptEnding.NO_CHANGE, seconds=9, dollars=1)
+
+    assert result.message == "The attempt had ended already."
+    assert len(list_parked_causes(harness.state)) == 1

@@ -32,8 +32,7 @@ def explain_pause_or_fault(budget: ProfileBudget, work: WorkModel) -> str:
         if backoff.repo is None:
             return _explain_missing_program(budget.profile, backoff)
     repos = {backoff.repo for backoff in backoffs if backoff.repo}
-    faults = find_runner_faults(work, repos, budget.now).values() if repos else ()
-    if any(fault.attempt.profile == budget.profile for fault in faults):
+    if repos and find_runner_faults(work, repos, budget.now, only_profile=budget.profile):
         return "A fault holds up the work in at least one repository. `ecos brief` names the fault."
     return ""
 
