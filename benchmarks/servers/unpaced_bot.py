@@ -23,6 +23,8 @@ UNPACED = ReplicaTimeouts(
         RateLimits(),
         points_per_minute=ENDLESS,
         content_per_hour=ENDLESS,
+        response_time=Duration(ENDLESS),
+        background_response_time=Duration(ENDLESS),
         write_gap=Duration(0),
     )
 )
