@@ -19,7 +19,7 @@ from bot.features.drafts.inbounds import (
     DraftOutdated,
     SectionDue,
 )
-from bot.features.drafts.messages import DraftProposed
+from bot.features.drafts.posted_proposals import fetch_posted_comment_id, find_proposal_in_outbox
 from bot.features.drafts.section import place_section
 from bot.features.drafts.session_quotes import list_quoted_texts, make_notes_place
 from bot.features.drafts.table import (
@@ -31,6 +31,7 @@ from bot.features.drafts.table import (
     find_draft_in_comment,
     list_open_drafts,
 )
+from bot.frozen import replace
 from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision_needs import (
@@ -41,7 +42,6 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.situation import TextRequest
-from bot.record.action import Reply
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
 from bot.record.leaving import LeaveThreadRequested
@@ -179,7 +179,7 @@ async def _gather_details(
         return (), ()
     details: list[FeatureDetail] = []
     for draft_id in list_drafts_being_approved(asked):
-        details.append(await _inspect_proposal(asking, draft_id, asked.state, asked.own))
+        details.append(await _inspect_proposal(draft_id, asked, asking))
         details += await _check_quotations(asking, draft_id, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
         details += await _check_quotations(asking, asked.inbound.draft, asked.state)
@@ -234,17 +234,22 @@ def list_drafts_being_approved(asked: GatherRequest) -> dict[DraftId, None]:
 
 
 async def _inspect_proposal(
-    asking: GatherSources, draft_id: DraftId, state: State, own_installation: InstallationId | None
+    draft_id: DraftId, asked: GatherRequest, asking: GatherSources
 ) -> ProposalSeen:
     """Fetch the comment that proposes a draft, and return what it shows.
 
     A proposal that is not posted yet can only be approved later.
     """
+    state = asked.state
     draft = OPEN_DRAFTS.of(state).get(draft_id)
     if draft is None or draft.body is None:
         return ProposalSeen(draft_id)
-    if draft.comment is None and _is_proposal_in_outbox(draft_id, state):
-        return ProposalSeen(draft_id, draft.body, FOREVER)
+    draft_body = draft.body
+    if draft.comment is None and (action_id := find_proposal_in_outbox(draft_id, state)):
+        comment_id = await fetch_posted_comment_id(action_id, asked, asking)
+        if comment_id is None:
+            return ProposalSeen(draft_id, draft.body, FOREVER)
+        draft = replace(draft, comment=comment_id)
     item = state.items.get(draft.item)
     issue_body_id = item.body if item is not None else None
     other_sections = {
@@ -254,13 +259,13 @@ async def _inspect_proposal(
     }
     texts = tuple(filter(None, (draft.body, issue_body_id, *other_sections.values())))
     contents = (await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
-    comment = await _fetch_proposal_comment(asking, draft, state, own_installation)
+    comment = await _fetch_proposal_comment(asking, draft, state, asked.own)
     body = contents.get(issue_body_id, "") if issue_body_id is not None else ""
     for aspect, text in other_sections.items():
         with suppress(SectionPlacementError):  # then that section is not in the body either
             body = place_section(body, aspect, contents.get(text))
     return proposal_check.compare_proposal_with_draft(
-        draft_id, draft, contents.get(draft.body), body, comment
+        draft_id, draft, contents.get(draft_body), body, comment
     )
 
 
@@ -309,16 +314,6 @@ async def _fetch_proposal_comment(
     call = build_comment_call(repository.installation, repository.snapshot.name, origin)
     (outcome,) = await ask_github(asking, (call,), own_installation)
     return read_current_comment(outcome)
-
-
-def _is_proposal_in_outbox(draft_id: DraftId, state: State) -> bool:
-    """Return whether the draft's proposal is in the outbox: not yet written, or written without a receipt."""
-    pending_actions = (pending.action for pending in state.outbox.values())
-    return any(
-        DraftProposed(draft_id) in action.messages
-        for action in pending_actions
-        if isinstance(action, Reply)
-    )
 
 
 NEEDS = DecisionNeeds(_list_state_keys, _list_people_to_check, _gather_details)

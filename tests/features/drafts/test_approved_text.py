@@ -10,7 +10,7 @@ from bot.lab.sandbox.model.records import Reaction
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.inbound import TerminalCommandSubmitted
-from bot.record.payload import Received
+from bot.record.payload import Done, Received
 from bot.text.section import set_section
 from bot.vocabulary import Permission, RepoName
 from tests.features.drafts.approved_text_harness import (
@@ -154,9 +154,7 @@ def proposed(harness: ReplicaHarness) -> bool:
     return any("👍 on this comment" in comment.body for comment in harness.own_comments(PLAN))
 
 
-def test_approval_before_the_posted_proposal_is_logged_blocks_nothing_and_must_be_repeated() -> (
-    None
-):
+def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing() -> None:
     harness = start_with_plan(SimulationSettings(commit=2_000))
     harness.say("anna", PLAN, DOCS)
     while not proposed(harness):
@@ -164,14 +162,19 @@ def test_approval_before_the_posted_proposal_is_logged_blocks_nothing_and_must_b
     harness.die()
     harness.say("anna", PLAN, "/ecos approve")
     harness.wait(14_000)
-    (draft,) = OPEN_DRAFTS.of(harness.state).values()
-    assert draft.comment is None, "it shows, and whoever leads now does not know yet"
+    proposal = find_proposal_comment(harness).id
+    receipts = [payload for payload in harness.payloads() if isinstance(payload, Done)]
+    assert proposal not in [receipt.comment for receipt in receipts], (
+        "the new leader has no receipt"
+    )
     assert not any(event.parked is None for event in harness.state.waiting.values()), "nobody waits"
     harness.run_until_idle()
 
-    assert "after you approved it" in harness.list_reply_texts(PLAN)[-1]
-    assert "Approved" in approve_by_command(harness)
+    assert len(list_approvals(harness)) == 1
     assert read_theory_section(harness) is not None
+    shown = [comment for comment in harness.own_comments(PLAN) if "ecos:section" in comment.body]
+    assert [comment.id for comment in shown] == [proposal]
+    assert not proposed(harness), "the proposal no longer asks for an approval"
 
 
 def test_thumbs_up_given_before_a_proposal_edit_does_not_approve() -> None:
