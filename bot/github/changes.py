@@ -22,7 +22,13 @@ from bot.github.objects import (
     to_instant,
 )
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
-from bot.github.reader import RestIssue, build_repository_path, parse_answer, require_answer
+from bot.github.reader import (
+    NO_LIST_STATUSES,
+    RestIssue,
+    build_repository_path,
+    parse_answer,
+    require_answer,
+)
 from bot.record.snapshots import Verdict
 from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
@@ -167,11 +173,6 @@ class ListEndpoint(Generic[T]):
 
         Raises Outage, and in particular NotOffered if GitHub does not show the list.
         """
-        if require_answer(outcome, self.name).status in (
-            410,
-            451,
-        ):  # issues are off, or withheld by law
-            return []
         return parse_entries(outcome, self.shape, self.name, self.within)
 
 
@@ -186,10 +187,12 @@ EVENTS = ListEndpoint("issue events", "issues/events", IssueEvent)
 def parse_entries(
     outcome: Outcome, shape: type[T], subject: str, within: str = ""
 ) -> list[ListEntry[T]]:
-    """Parse the entries of one page as ``shape``. Raises Outage.
+    """Parse the entries of one page as ``shape``, or return none if there is no such list. Raises Outage.
 
     An entry of another shape is left out, so that it does not hide the others.
     """
+    if require_answer(outcome, subject).status in NO_LIST_STATUSES:
+        return []
     body = (
         parse_answer(outcome, Json, subject).get(within)
         if within

@@ -31,8 +31,6 @@ from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKin
 
 T = TypeVar("T")
 
-_NO_LIST_STATUSES = frozenset({410, 451})
-"""The statuses that mean that there is no such list: the repository has issues turned off, or is withheld by law."""
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), *_PAGE_SIZE_QUERY)
 """The query that puts new entries last, so that they push no entry to another page."""
@@ -228,7 +226,7 @@ def add_since_filter(call: Call, earliest: Instant) -> Call:
 
 
 def _parse_page(outcome: Outcome, shape: type[list[T]], subject: str) -> list[T]:
-    absent = reader.require_answer(outcome, subject).status in _NO_LIST_STATUSES
+    absent = reader.require_answer(outcome, subject).status in reader.NO_LIST_STATUSES
     return [] if absent else reader.parse_answer(outcome, shape, subject)
 
 

@@ -47,6 +47,11 @@ from bot.vocabulary import (
 T = TypeVar("T")
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _NEXT_PAGE_LINK = re.compile(r"<([^<>]*)>\s*;[^,]*\brel=\"?next\b")
+NO_LIST_STATUSES = frozenset({410, 451})
+"""The statuses that mean that there is no such list.
+
+The repository has issues turned off or is withheld by law, or the issue that had the list was deleted.
+"""
 ABSENT_STATUSES = frozenset({403, 404, 410, 451})
 """The statuses that mean that something is missing, hidden, blocked, or withheld by law.
 

@@ -98,6 +98,19 @@ def test_commands_written_while_offline_run_in_order_if_nothing_has_changed(lapt
     assert not CLAIMS.of(laptop.state)
 
 
+def test_late_command_in_an_issue_that_was_deleted_meanwhile_holds_up_nothing():
+    laptop = Laptop("missed webhooks")
+    laptop.leave().write(CHORE, LINK)
+    laptop.do(acts.DeleteIssue, CHORE)
+    laptop.world.faults = FaultPlan()
+    laptop.die()
+    laptop.catch_up()
+
+    waiting_causes = list(laptop.state.waiting)
+    assert waiting_causes == []
+    assert BLOCKED not in laptop.links()
+
+
 def test_late_command_runs_up_to_14_days_old_and_is_refused_once_if_older(laptop):
     laptop.leave().write(PLAN, "/ecos uses FLUENCE#20\n/ecos claim #31")
     laptop.sleep(4 * DAY)
