@@ -19,7 +19,11 @@ from bot.features.drafts.inbounds import (
     DraftOutdated,
     SectionDue,
 )
-from bot.features.drafts.posted_proposals import fetch_posted_comment_id, find_proposal_in_outbox
+from bot.features.drafts.posted_proposals import (
+    fetch_posted_comment_id,
+    find_proposal_in_outbox,
+    postpone_edit_until_receipt,
+)
 from bot.features.drafts.section import place_section
 from bot.features.drafts.session_quotes import list_quoted_texts, make_notes_place
 from bot.features.drafts.table import (
@@ -177,6 +181,8 @@ async def _gather_details(
     """
     if isinstance(asked.inbound, CommentWritten) and not (asked.commands or asked.inbound.edited):
         return (), ()
+    if isinstance(asked.inbound, CommentWritten) and asked.inbound.edited:
+        await postpone_edit_until_receipt(asked.inbound, asked, asking)
     details: list[FeatureDetail] = []
     for draft_id in list_drafts_being_approved(asked):
         details.append(await _inspect_proposal(draft_id, asked, asking))

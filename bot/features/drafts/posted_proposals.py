@@ -3,14 +3,15 @@
 That happens if the machine goes to sleep, or ecos ends, just after GitHub has accepted the comment.
 """
 
-from functools import partial
-
+from bot.errors import Outage
 from bot.features.drafts.messages import DraftProposed
-from bot.github import changes, listing
+from bot.features.drafts.table import list_open_drafts
+from bot.github import changes, listing, reader
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
 from bot.record.action import ActionId, Reply
+from bot.record.inbound import CommentWritten
 from bot.state.model import State
 from bot.vocabulary import CommentId, DraftId, IssueRef
 
@@ -39,11 +40,28 @@ async def fetch_posted_comment_id(
 
     thread = IssueRef(repository.snapshot.name, item.number)
     first_page_call = changes.build_issue_comments_call(repository.installation, thread)
-    parse_page = partial(changes.parse_entries, shape=changes.ChangedComment, subject="comments")
+    try:
+        comments = await listing.fetch_all_pages(send, first_page_call, listing.read_comments)
+    except reader.NotOffered:
+        return None
     marker = build_reply_marker(action_id)
-    for entry in await listing.fetch_all_pages(send, first_page_call, parse_page):
-        comment = entry.read
-        is_by_ecos = comment.user is not None and comment.user.id == request.app.user
-        if is_by_ecos and find_marker(comment.body or "") == marker:
-            return CommentId(comment.id)
+    for comment in comments:
+        if comment.author.id == request.app.user and find_marker(comment.body or "") == marker:
+            return comment.id
     return None
+
+
+async def postpone_edit_until_receipt(
+    edit: CommentWritten, request: GatherRequest, sources: GatherSources
+) -> None:
+    """Raise Outage if the edited comment is a proposal whose receipt is not yet in the log.
+
+    The rules recognise a proposal by its receipt, so they would drop the edit. The receipt follows as soon as
+    ecos has looked for the comment of its unfinished write.
+    """
+    for draft_id in list_open_drafts(edit.item.id, request.state):
+        action_id = find_proposal_in_outbox(draft_id, request.state)
+        if action_id is None:
+            continue
+        if await fetch_posted_comment_id(action_id, request, sources) == edit.comment.id:
+            raise Outage("the edited proposal is not yet recorded as posted")

@@ -67,7 +67,9 @@ class Call:
         repo = self.store.repositories.get(to.repo)
         if repo is None or not can_see(self.store, self.caller, repo):
             return not_found()
-        url = f"{self.store.links.api}/repositories/{repo.id}/issues/{to.number}"
+        issue_url = f"{self.store.links.api}/repositories/{repo.id}/issues/{to.number}"
+        path_below_issue = self.path.split("/", 6)[6:]
+        url = "/".join([issue_url, *path_below_issue])
         return Refusal(301, "Moved Permanently", {"location": url})
 
     def text(self, name: str, resource: str) -> str:

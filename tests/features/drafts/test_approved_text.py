@@ -154,12 +154,18 @@ def proposed(harness: ReplicaHarness) -> bool:
     return any("👍 on this comment" in comment.body for comment in harness.own_comments(PLAN))
 
 
-def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing() -> None:
+def start_with_proposal_without_receipt() -> ReplicaHarness:
+    """Return a harness whose ecos has died just after GitHub accepted the proposal."""
     harness = start_with_plan(SimulationSettings(commit=2_000))
     harness.say("anna", PLAN, DOCS)
     while not proposed(harness):
         assert harness.step()
     harness.die()
+    return harness
+
+
+def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing() -> None:
+    harness = start_with_proposal_without_receipt()
     harness.say("anna", PLAN, "/ecos approve")
     harness.wait(14_000)
     proposal = find_proposal_comment(harness).id
@@ -175,6 +181,58 @@ def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing
     shown = [comment for comment in harness.own_comments(PLAN) if "ecos:section" in comment.body]
     assert [comment.id for comment in shown] == [proposal]
     assert not proposed(harness), "the proposal no longer asks for an approval"
+
+
+def test_edit_before_the_posted_proposal_is_logged_becomes_the_draft() -> None:
+    harness = start_with_proposal_without_receipt()
+    reword_proposal(harness, "anna", "Words of the night")
+    harness.wait(2_000)
+
+    assert "Approved" in approve_by_command(harness)
+    assert "Words of the night" in (read_theory_section(harness) or "")
+
+
+def test_approval_and_then_an_edit_before_the_posted_proposal_is_logged_is_refused() -> None:
+    harness = start_with_proposal_without_receipt()
+    harness.say("anna", PLAN, "/ecos approve")
+    harness.wait(1_000)
+    reword_proposal(harness, "anna", "Not approved")
+    harness.run_until_idle()
+
+    assert list_approvals(harness) == []
+    assert "Approved" in approve_by_command(harness)
+    assert "Not approved" in (read_theory_section(harness) or "")
+
+
+def test_strangers_copy_does_not_stand_in_for_a_proposal_without_receipt() -> None:
+    harness = start_with_proposal_without_receipt()
+    proposal = find_proposal_comment(harness)
+    harness.act(acts.DeleteComment("anna", proposal.id))
+    harness.say("tom", PLAN, proposal.body)
+    harness.wait(1_000)
+    harness.say("anna", PLAN, "/ecos approve")
+    harness.run_until_idle()
+
+    assert list_approvals(harness) == []
+
+
+@pytest.mark.parametrize(
+    "removal",
+    [
+        acts.DeleteIssue("anna", WAZAA, 29),
+        acts.TransferIssue("anna", WAZAA, 29, RepoName("gerivdb", "FLUENCE")),
+    ],
+    ids=["deleted", "transferred"],
+)
+def test_approval_in_an_issue_that_is_gone_meanwhile_holds_up_nothing(removal: acts.Act) -> None:
+    harness = start_with_proposal_without_receipt()
+    harness.say("anna", PLAN, "/ecos approve")
+    harness.act(removal)
+    harness.wait(60_000)
+
+    waiting_causes = list(harness.state.waiting)
+    assert waiting_causes == []
+    assert list_approvals(harness) == []
 
 
 def test_thumbs_up_given_before_a_proposal_edit_does_not_approve() -> None:

@@ -157,6 +157,8 @@ def test_moved_and_deleted_issues_say_so(world: World, client: Client) -> None:
     moved = me.call("GET", "/repos/gerivdb/WAZAA/issues/29")
     assert moved.status == 301
     assert me.json("GET", moved.headers["location"].removeprefix("https://api.github.com"))
+    moved_comments = me.call("GET", "/repos/gerivdb/WAZAA/issues/29/comments")
+    assert moved_comments.headers["location"] == moved.headers["location"] + "/comments"
     assert me.status("GET", "/repos/gerivdb/Vault/issues/1") == 410
     hooks = [(one.event, one.action) for one in world.due_webhooks(START)]
     assert hooks == [("issues", "transferred"), ("issues", "opened"), ("issues", "deleted")]
