@@ -19,6 +19,7 @@ from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
 from bot.orchestrator.feature import Feature, register_feature_rows
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
 from bot.replica import Replica
@@ -89,7 +90,11 @@ PATCHES: dict[str, Callable[[], None]] = {
     "202 before the commit": lambda: wrap_function(
         Replica, "_append_proposal", _call_without_waiting
     ),
-    "writes without confirm": lambda: wrap_function(RaftEngine, "confirm_leadership", _skip_call),
+    # This removes both guards of a write. With only the confirmation gone, a woken leader sometimes reads its
+    # successor's comment first, and then holds its write back as it would for another installation.
+    "writes without confirm": lambda: wrap_function(
+        WorkerContext, "_find_write_objection", _skip_call
+    ),
     "reads without a majority": lambda: wrap_function(
         RaftEngine, "fetch_read_index", _return_local_commit_index
     ),
