@@ -22,9 +22,9 @@ from bot.state.feature_tables.claims import (
     TERMINAL_HOLDER,
     Claim,
     ClaimHolder,
-    find_taken_reason,
     list_agent_claims,
 )
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.mentions import parse_single_item_reference

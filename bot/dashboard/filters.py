@@ -10,13 +10,8 @@ from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.approvals import has_label
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    MARKS,
-    find_taken_reason,
-    get_stored_marks,
-    list_issues_closed_by,
-)
+from bot.state.feature_tables.claims import CLAIMS, MARKS, get_stored_marks, list_issues_closed_by
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.text.relations import strip_accents
 from bot.text.skills import hash_label_as_skill

@@ -12,7 +12,7 @@ from bot.features.checks.rendering import render_check_run
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.endings import get_end_reason

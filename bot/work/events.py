@@ -6,7 +6,7 @@ from functools import partial
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.state.events import StateTransition
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.changes import (
     compute_graph_fingerprint,

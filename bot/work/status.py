@@ -11,7 +11,7 @@ from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
-from bot.state.feature_tables.claims import ClaimStage, find_taken_reason, get_stored_marks
+from bot.state.feature_tables.claims import ClaimStage, get_stored_marks
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -20,6 +20,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
 )
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable

@@ -25,7 +25,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day
 from bot.record.link import Link
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.imports import SCANS
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues

@@ -39,7 +39,12 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
-from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+    name_pull_maker,
+)
 from bot.state.model import State
 from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import HOUR, DraftId, IssueId
@@ -302,7 +307,7 @@ def _build_review_row(step: MergeStep, viewer: Viewer) -> PageData:
         "issue": viewer.describe_item(issue)
         if issue and viewer.audience.can_see_item(issue)
         else None,
-        "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
+        "by": name_pull_maker(pull, state),
         "since": format_iso_time(state.items[pull].created_at),
         "waits_for": [viewer.describe_item(prerequisite) for prerequisite in step.first[:2]],
         "waits": len(step.first),

@@ -17,7 +17,7 @@ from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import ROWS_PER_PAGE, parse_page_number
 from bot.dashboard.titles import TitleCache
 from bot.dashboard.translation import message
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.plan import is_finished_plan
 

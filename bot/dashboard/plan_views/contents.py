@@ -12,7 +12,8 @@ from bot.dashboard.page import PageData
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
 from bot.record.fact import PlanEntry
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs
-from bot.state.feature_tables.claims import ClaimStage, find_taken_reason
+from bot.state.feature_tables.claims import ClaimStage
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import (

@@ -18,9 +18,9 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
-    get_repair_state,
     is_agent_pull,
     list_open_repair_requests,
+    name_pull_maker,
 )
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
@@ -75,7 +75,7 @@ def _describe_pull(
     is_tested = any(head in commits for commits in delivered)
     return {
         "item": audience.describe_as_json(pull),
-        "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
+        "by": name_pull_maker(pull, state),
         "head": head or None,
         "has_untested_commits": bool(head and delivered) and not is_tested,
         "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),

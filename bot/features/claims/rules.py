@@ -39,7 +39,6 @@ from bot.state.feature_tables.claims import (
     Claim,
     ClaimStage,
     find_closing_pull,
-    find_taken_reason,
 )
 from bot.state.feature_tables.holds import (
     QuestionAnswer,
@@ -48,6 +47,7 @@ from bot.state.feature_tables.holds import (
 )
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import (

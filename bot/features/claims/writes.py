@@ -43,10 +43,10 @@ from bot.state.feature_tables.claims import (
     Claim,
     ClaimStage,
     find_closing_pull,
-    find_taken_reason,
     get_stored_marks,
 )
 from bot.state.feature_tables.silence import get_silence_end
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew

@@ -11,7 +11,8 @@ from bot.record.entry import CommittedEntry
 from bot.record.link import Link
 from bot.record.payload import Payload
 from bot.state import keys
-from bot.state.feature_tables.claims import CLAIMS, ClaimStage, find_taken_reason, get_stored_marks
+from bot.state.feature_tables.claims import CLAIMS, ClaimStage, get_stored_marks
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues

@@ -25,9 +25,10 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
 )
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
-from bot.state.feature_tables.claims import CLAIM_TABLES, find_taken_reason, list_issues_closed_by
+from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
 from bot.state.feature_tables.holds import HOLD_TABLES
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, Relation, TextId

@@ -3,8 +3,8 @@
 from bot.features.claims.barriers import find_policy_barrier
 from bot.features.runs.joint_rules import find_joint_wait_reason
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
-from bot.state.feature_tables.claims import find_taken_reason
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import Duration, Instant, IssueId
 from bot.work.joint import (
     can_begin_in_joint_run,

@@ -58,9 +58,10 @@ from bot.record.action import Action
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
 from bot.record.payload import Done
-from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS, find_taken_reason
+from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS
 from bot.state.feature_tables.holds import HOLD_TABLES
 from bot.state.feature_tables.plans import FILED_LINES
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction

@@ -10,7 +10,6 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.state.visibility import may_readers_know_if_reachable
@@ -190,39 +189,6 @@ class TakenReason:
     by: str = ""
     """The name of an agent, ``@login`` for a person, or an empty string."""
     pull: IssueId | None = None
-
-
-def find_taken_reason(item: IssueId, state: State) -> TakenReason | None:
-    """Return why ``item`` is taken, such as by a claim, an assignee or a pull request, or None if it is free.
-
-    The answer is the same for every viewer who may see the item.
-    """
-    claim = CLAIMS.of(state).get(item)
-    assignees = get_stored_marks(item, state).manual_assignees
-    if claim:
-        holder_name = str(claim.holder)
-    elif assignees:
-        holder_name = f"@{assignees[0]}"
-    else:
-        holder_name = ""
-    pull = find_closing_pull(item, state)
-    if pull is not None:
-        stage = ClaimStage.IN_REVIEW if pull.is_open_pull else ClaimStage.MERGED
-        return TakenReason(stage, holder_name or f"@{pull.author.login}", pull.id)
-    if joined_pull := find_joined_pull(item, state):  # ecos may not have read that on GitHub yet.
-        is_merged = has_state(joined_pull, ItemState.MERGED, state)
-        return TakenReason(ClaimStage.MERGED if is_merged else ClaimStage.IN_REVIEW, holder_name)
-    if claim is not None:
-        return TakenReason(
-            ClaimStage.DONE if claim.stage is ClaimStage.DONE else ClaimStage.CLAIMED, holder_name
-        )
-    if assignees:
-        return TakenReason(ClaimStage.ASSIGNED, holder_name)
-    return (
-        TakenReason(ClaimStage.STUCK)
-        if EXPIRED_CLAIM_COUNTS.of(state).get(item, 0) >= MAX_EXPIRED_CLAIMS
-        else None
-    )
 
 
 def list_agent_claims(

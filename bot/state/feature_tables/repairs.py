@@ -128,6 +128,14 @@ def get_repair_state(pull: IssueId, state: State) -> RepairState:
     return REPAIRS.of(state).get(pull, EMPTY_REPAIR_STATE)
 
 
+def name_pull_maker(pull: IssueId, state: State) -> str:
+    """Return the agent whose work the known ``pull`` is, or else ``@login`` of its author.
+
+    The author alone would mislead, since a runner opens pull requests with its user's account.
+    """
+    return get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}"
+
+
 def is_open_same_repo_pull(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is open, and is known to come from a branch of its own repository rather than a fork."""
     snapshot = state.items.get(pull)

@@ -33,7 +33,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.plain import to_plain
 from bot.record.policy import Agent, Policy
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import RepoName
 from tests.api.mcp_stage import build_output_validator
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name

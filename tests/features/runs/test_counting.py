@@ -8,6 +8,8 @@ from bot.features.claims.tools.arguments import Ask
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
+from bot.state.feature_tables.claims import CLAIMS, list_issues_closed_by
+from bot.state.feature_tables.taken import find_taken_reason
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
@@ -70,6 +72,16 @@ def run():
 def test_resolved_merge_conflicts_do_not_count_toward_the_repair_limit(run):
     assert run.count_repairs(run.conflict) == 5
     run.use_up_repairs()
+
+
+def test_pull_request_stays_the_agents_work_while_a_question_has_ended_its_claim(run):
+    (issue,) = list_issues_closed_by(run.id(PULL), run.state)
+    run.report("failure")
+    run.call(PROFILE, Ask(run.issue, "Which one?", run.job().token))
+    run.settle()
+
+    assert issue not in CLAIMS.of(run.state)
+    assert find_taken_reason(issue, run.state).by == PROFILE
 
 
 def test_conflict_that_recurs_without_a_new_commit_counts_toward_the_repair_limit(run):

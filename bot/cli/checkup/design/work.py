@@ -15,7 +15,7 @@ from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
 from bot.crews.model_client import INITIAL_BACKOFF_SECONDS
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.state.feature_tables.agents import list_all_agents
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import DAY, ItemKind, ItemState
 
 APPEND_RETRY_SECONDS = 4

@@ -17,7 +17,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.policy import WorkerSkillProfile
 from bot.state.feature_tables.agents import PROFILES
-from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.table import Key, Value

@@ -35,9 +35,10 @@ from bot.state.feature_tables.attempts import (
     InterventionReason,
     find_intervention_reason,
 )
-from bot.state.feature_tables.claims import CLAIMS, find_taken_reason
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
+from bot.state.feature_tables.taken import find_taken_reason
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
