@@ -19,6 +19,8 @@ from bot.vocabulary import CommentId, DraftId, IssueRef
 def find_proposal_in_outbox(draft_id: DraftId, state: State) -> ActionId | None:
     """Return the action that posts the draft's proposal, if that is not yet written or has no receipt."""
     for action_id, pending in state.outbox.items():
+        if pending.settle_at is not None:  # It has a receipt, and only waits for a last check.
+            continue
         if isinstance(pending.action, Reply) and DraftProposed(draft_id) in pending.action.messages:
             return action_id
     return None

@@ -6,9 +6,11 @@ import pytest
 
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.model.records import Reaction
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.draft import DraftAuthorKind
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Done, Received
 from bot.text.section import set_section
@@ -190,6 +192,19 @@ def test_edit_before_the_posted_proposal_is_logged_becomes_the_draft() -> None:
 
     assert "Approved" in approve_by_command(harness)
     assert "Words of the night" in (read_theory_section(harness) or "")
+
+
+def test_edit_of_a_proposal_that_took_two_attempts_to_post_is_read_at_once() -> None:
+    harness = start_with_plan()
+    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "POST", "/issues/29/comments"),))
+    harness.say("anna", PLAN, DOCS)
+    while not any(draft.comment for draft in OPEN_DRAFTS.of(harness.state).values()):
+        assert harness.step()
+    reword_proposal(harness, "anna", "Other words")
+    harness.wait(5_000)
+
+    (draft,) = OPEN_DRAFTS.of(harness.state).values()
+    assert draft.engine is DraftAuthorKind.PERSON
 
 
 def test_approval_and_then_an_edit_before_the_posted_proposal_is_logged_is_refused() -> None:
