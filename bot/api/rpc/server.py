@@ -34,6 +34,7 @@ MAX_NON_WORKER_BODY_BYTES = 256_000
 DEADLINE_PASSED_MESSAGE = (
     "the deadline passed before ecos had an answer; it may still do what was asked"
 )
+STOPPED_MESSAGE = "ecos stopped before it had an answer; it may have done what was asked"
 
 OperationRunner = Callable[[Operation[Any, Any], ApiTokenGrant, Any], Coroutine[Any, Any, Any]]
 """A function that runs an operation with its arguments. It may raise UserMistake or Outage."""
@@ -102,6 +103,9 @@ class RpcEndpoint:
             outcome = _build_error_member(jsonrpc.get_error_code(refused.status), str(refused))
         except TimeoutError:
             outcome = _build_error_member(jsonrpc.UNAVAILABLE, DEADLINE_PASSED_MESSAGE)
+        except asyncio.CancelledError:
+            # The server cancels the requests that outlast its shutdown, and would answer 500 in plain text.
+            outcome = _build_error_member(jsonrpc.UNAVAILABLE, STOPPED_MESSAGE)
         except Disconnected:
             return Response(status_code=400)
         if status == 200 and _is_jsonrpc_request(document) and "id" not in (document or ()):
