@@ -6,19 +6,10 @@ The state has only digests of branch names, so the name is fetched from GitHub.
 import re
 from hashlib import sha256
 
-from bot.github.feedback import FeedbackReader, MergeablePull, Send
+from bot.github.feedback import MergeablePull
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.model import State
-from bot.vocabulary import IssueId, IssueRef
-
-
-async def fetch_pull_from_github(send: Send, pull: IssueId, state: State) -> MergeablePull | None:
-    """Fetch ``pull`` from GitHub, or return ``None`` if ecos cannot read it."""
-    repository = state.repositories.get(pull.repo)
-    if repository is None or repository.installation is None:
-        return None
-    ref = IssueRef(repository.snapshot.name, pull.number)
-    return await FeedbackReader(send, repository.installation, ref, {}).fetch_pull()
+from bot.vocabulary import IssueId
 
 
 def get_head_branch_name(fetched: MergeablePull | None, pull: IssueId) -> str | None:

@@ -1,8 +1,8 @@
 """Ends the attempts whose runner has disappeared, and charges their time and cost."""
 
 from bot.features.claims.expiry import MIN_SCAN_INTERVAL, STARTUP_GRACE_PERIOD
+from bot.features.claims.pull_lookup import fetch_pull_from_github
 from bot.features.runs.branches import (
-    fetch_pull_from_github,
     get_head_branch_name,
     is_runner_branch,
 )

@@ -7,8 +7,9 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.backoff import compute_backoff
 from bot.errors import Outage, RequestParked
+from bot.features.claims.pull_lookup import fetch_pull_from_github
 from bot.features.claims.repairs.facts import ConflictSeen
-from bot.features.runs.branches import fetch_pull_from_github, get_head_branch_name
+from bot.features.runs.branches import get_head_branch_name
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.attempts import AGENT_RUNS

@@ -1,0 +1,55 @@
+"""GitHub reports a merge and the closing of its issue separately. What ecos says does not depend on their order."""
+
+import pytest
+
+from bot.features.claims.tools.arguments import Context
+from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from tests.features.runs.run_harness import NUMBER, PROFILE, RunHarness
+
+PULL = f"WAZAA#{NUMBER}"
+
+
+@pytest.fixture
+def run():
+    return RunHarness()
+
+
+def hold_back_webhooks(run, event):
+    """From now on, keep the webhooks of the type ``event`` from reaching ecos."""
+    receive = run.receive
+    run.receive = lambda webhook: None if webhook.event == event else receive(webhook)
+
+
+def describe_issue_as_blocker(run):
+    """Return what an agent learns about the run's issue from the context of an issue that depends on it."""
+    dependent = run.open("anna", "WAZAA", "Next", f"Depends-On: gerivdb/{run.issue}")
+    run.settle()
+    (blocker,) = run.call(PROFILE, Context(dependent))["blockers"]
+    return blocker
+
+
+@pytest.mark.parametrize("is_pull_known", [True, False])
+def test_blocker_names_its_pull_request_before_ecos_has_heard_of_the_merge(run, is_pull_known):
+    job = run.job()
+    if is_pull_known:
+        run.deliver(job)
+        hold_back_webhooks(run, "pull_request")
+    else:
+        hold_back_webhooks(run, "pull_request")
+        run.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+        run.act(run.build_open_pull_act(job))
+    run.does(acts.MergePull, "anna", PULL)
+
+    blocker = describe_issue_as_blocker(run)
+
+    assert (blocker["state"], blocker.get("pull_request")) == ("closed", f"gerivdb/{PULL}")
+
+
+def test_blocker_that_a_person_closed_does_not_name_its_unmerged_pull_request(run):
+    run.deliver(run.job())
+    run.does(acts.CloseIssue, "anna", run.issue)
+
+    blocker = describe_issue_as_blocker(run)
+
+    assert (blocker["state"], blocker.get("pull_request")) == ("closed", None)
