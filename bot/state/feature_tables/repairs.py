@@ -121,6 +121,8 @@ class RepairState:
 EMPTY_REPAIR_STATE = RepairState()
 REPAIRS = FeatureTable("repairs", IssueId, RepairState)
 """The repair state of each open pull request that has one."""
+MERGED_PULL_MAKERS = FeatureTable("merged_pull_makers", IssueId, str)
+"""The agent that made each merged pull request. It is all that is kept of the pull request's repair state."""
 
 
 def get_repair_state(pull: IssueId, state: State) -> RepairState:
@@ -133,7 +135,8 @@ def name_pull_maker(pull: IssueId, state: State) -> str:
 
     The author alone would mislead, since a runner opens pull requests with its user's account.
     """
-    return get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}"
+    maker = get_repair_state(pull, state).maker or MERGED_PULL_MAKERS.of(state).get(pull)
+    return maker or f"@{state.items[pull].author.login}"
 
 
 def is_open_same_repo_pull(pull: IssueId, state: State) -> bool:

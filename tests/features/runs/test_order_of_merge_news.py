@@ -5,6 +5,8 @@ import pytest
 from bot.features.claims.tools.arguments import Context
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.state.feature_tables.claims import CLAIMS, ClaimStage
+from bot.state.feature_tables.taken import find_taken_reason
 from tests.features.runs.run_harness import NUMBER, PROFILE, RunHarness
 
 PULL = f"WAZAA#{NUMBER}"
@@ -53,3 +55,14 @@ def test_blocker_that_a_person_closed_does_not_name_its_unmerged_pull_request(ru
     blocker = describe_issue_as_blocker(run)
 
     assert (blocker["state"], blocker.get("pull_request")) == ("closed", None)
+
+
+def test_merged_pull_request_stays_the_agents_work_while_its_issue_is_open(run):
+    run.deliver(run.job())
+    hold_back_webhooks(run, "issues")
+    run.does(acts.MergePull, "anna", PULL)
+
+    issue = run.id(run.issue)
+    taken = find_taken_reason(issue, run.state)
+    assert issue not in CLAIMS.of(run.state)
+    assert (taken.stage, taken.by) == (ClaimStage.MERGED, PROFILE)

@@ -6,10 +6,15 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, GIVEN_BACK_BY, list_issues_closed_by
-from bot.state.feature_tables.repairs import REPAIRS, RepairState, get_repair_state
+from bot.state.feature_tables.repairs import (
+    MERGED_PULL_MAKERS,
+    REPAIRS,
+    RepairState,
+    get_repair_state,
+)
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
-from bot.vocabulary import Index, Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId, ItemState
 
 
 @kind("conflict-seen")
@@ -57,12 +62,21 @@ class RepairBegun(Fact):
 
 def _fold_repair_noted(branch: State, fact: RepairNoted, index: Index, now: Instant) -> None:
     if fact.repair is None:
+        _keep_maker_if_merged(branch, fact.item, index)
         REPAIRS.drop(branch, fact.item, index)
         return
     earlier_keys = {request.key for request in get_repair_state(fact.item, branch).requests}
     REPAIRS.put(branch, fact.item, fact.repair, index)
     if any(request.key not in earlier_keys for request in fact.repair.requests):
         _offer_to_all_agents_again(branch, fact.item)
+
+
+def _keep_maker_if_merged(branch: State, pull: IssueId, index: Index) -> None:
+    """Remember which agent made ``pull`` if it is merged, since its issue can stay open after the claim has ended."""
+    maker = get_repair_state(pull, branch).maker
+    snapshot = branch.items.get(pull)
+    if maker and snapshot and snapshot.state is ItemState.MERGED:
+        MERGED_PULL_MAKERS.put(branch, pull, maker, index)
 
 
 def _offer_to_all_agents_again(branch: State, pull: IssueId) -> None:

@@ -6,13 +6,13 @@ Their rule runs after the rule that records branches, since it reads the branche
 from bot.features.claims.repairs import commands, facts, tracking, watcher
 from bot.features.claims.repairs.events import EVENTS
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.repairs import REPAIRS
+from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
 
 REPAIRING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
-    tables=(REPAIRS,),
+    tables=(REPAIRS, MERGED_PULL_MAKERS),
     message_renderers=commands.MESSAGE_RENDERERS,
     log_descriptions=facts.LOG_DESCRIPTIONS,
     rules=(tracking.track_repairs, watcher.decide_recount),
