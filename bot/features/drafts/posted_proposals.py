@@ -8,7 +8,6 @@ from bot.features.drafts.messages import DraftProposed
 from bot.features.drafts.table import list_open_drafts
 from bot.github import changes, listing, reader
 from bot.github.port import Call, Outcome
-from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
 from bot.record.action import ActionId, Reply
 from bot.record.inbound import CommentWritten
@@ -46,9 +45,8 @@ async def fetch_posted_comment_id(
         comments = await listing.fetch_all_pages(send, first_page_call, listing.read_comments)
     except reader.NotOffered:
         return None
-    marker = build_reply_marker(action_id)
     for comment in comments:
-        if comment.author.id == request.app.user and find_marker(comment.body or "") == marker:
+        if request.is_reply_of_action(action_id, comment.author.id, comment.body or ""):
             return comment.id
     return None
 

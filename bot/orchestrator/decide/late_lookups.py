@@ -263,17 +263,13 @@ class _ItemHistoryReader:
 
     async def read_earlier_reply(self) -> EarlierCommandOutcome:
         """Return how a command was answered before, judging by the reply that ecos itself has posted for this cause."""
-        marker = build_reply_marker(action.make_action_id(self.asked.cause, _REPLY_ORDINAL))
+        action_id = action.make_action_id(self.asked.cause, _REPLY_ORDINAL)
         for comment in await self._list_later_comments():
             body = comment.body or ""
-            if (
-                comment.user
-                and comment.user.id == self.asked.app.user
-                and find_marker(body) == marker
-            ):
+            if comment.user and self.asked.is_reply_of_action(action_id, comment.user.id, body):
                 return (
                     EarlierCommandOutcome.FAILED
-                    if marker + FAILURE_MARK in body
+                    if build_reply_marker(action_id) + FAILURE_MARK in body
                     else EarlierCommandOutcome.RAN
                 )
         return EarlierCommandOutcome.NONE

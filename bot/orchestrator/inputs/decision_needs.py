@@ -7,14 +7,16 @@ from bot.commands.command import Command
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.port import Call, NoToken, Outcome
+from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
+from bot.record.action import ActionId
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, Inbound, ItemSnapshot
 from bot.record.observed import AppIdentitySeen
 from bot.record.text import Text
 from bot.registry import Registry
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Instant, IssueId, RepoName
+from bot.vocabulary import InstallationId, Instant, IssueId, RepoName, UserId
 
 
 class GatherSources(Protocol):
@@ -59,6 +61,13 @@ class GatherRequest:
     """When this leader started. A restored log may lack what came before."""
     now: Instant
     """The time of gathering. After a sleep it is far later than the last entry of the log."""
+
+    def is_reply_of_action(self, action_id: ActionId, author: UserId, body: str) -> bool:
+        """Return whether a comment with this author and body is the reply that ecos posted for the action.
+
+        The marker alone proves nothing, since anybody can copy it.
+        """
+        return author == self.app.user and find_marker(body) == build_reply_marker(action_id)
 
 
 GatheredDetails = tuple[tuple[FeatureDetail, ...], tuple[Text, ...]]

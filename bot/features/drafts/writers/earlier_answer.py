@@ -9,10 +9,9 @@ from functools import partial
 from bot.features.drafts.inbounds import DraftReport, make_report_cause
 from bot.features.drafts.proposal_closing import is_asking_for_approval
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.github import listing, reader
+from bot.github import changes, listing, reader
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT
 from bot.github.port import Call, Outcome
-from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
@@ -23,7 +22,7 @@ from bot.orchestrator.inputs.decision_needs import (
 from bot.record.action import make_action_id
 from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
-from bot.vocabulary import CommentId
+from bot.vocabulary import CommentId, IssueRef
 
 
 @kind("draft-answered-before")
@@ -45,20 +44,19 @@ async def _find_earlier_answer(asked: GatherRequest, asking: GatherSources) -> G
     if draft is None or draft.at >= asked.began or asked.own is None:
         return (), ()
     name = asked.state.repositories[report.item.repo].snapshot.name
-    path = f"{reader.build_repository_path(name)}/issues/{report.item.number}/comments"
-    call = Call(asked.own, "GET", path, (("per_page", "100"),))
+    call = changes.build_issue_comments_call(asked.own, IssueRef(name, report.item.number))
     try:
         comments = await listing.fetch_all_pages(
             partial(_send_call, asking), call, listing.read_comments
         )
     except reader.NotOffered:
         return (), ()
-    marker = build_reply_marker(make_action_id(make_report_cause(report.draft), 0))
+    action_id = make_action_id(make_report_cause(report.draft), 0)
     for comment in reversed(comments):
         body = comment.body or ""
         if comment.author.id == OTHER_ECOS_ACCOUNT["id"] and f"`{report.draft}`" in body:
             return (AnsweredBefore(comment.id, is_open=False, edited=False),), ()
-        if comment.author.id == asked.app.user and find_marker(body) == marker:
+        if asked.is_reply_of_action(action_id, comment.author.id, body):
             edited = comment.updated_at != comment.created_at
             return (
                 AnsweredBefore(comment.id, is_asking_for_approval(report.draft, body), edited),
