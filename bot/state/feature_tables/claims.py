@@ -18,7 +18,6 @@ from bot.vocabulary import (
     Index,
     Instant,
     IssueId,
-    ItemKind,
     ItemState,
     Permission,
     Relation,
@@ -214,7 +213,17 @@ def get_stored_marks(item: IssueId, state: State) -> StoredMarks:
 
 
 def find_closing_pull(item: IssueId, state: State) -> ItemSnapshot | None:
-    """Return an open pull request that closes ``item``, or else a recently merged one, or else None.
+    """Return an open pull request that closes ``item``, or else a recently merged one, or else None."""
+    closers = list(find_closing_items(item, state))
+    for closer in closers:
+        pull = state.items.get(closer)
+        if pull is not None and pull.is_open_pull:
+            return pull
+    return find_merged_closing_pull(item, state) if closers else None
+
+
+def find_merged_closing_pull(item: IssueId, state: State) -> ItemSnapshot | None:
+    """Return a recently merged pull request that closes ``item``, or None.
 
     A merged pull request counts if it was merged since the item was last opened, or right before the item was
     closed.
@@ -223,13 +232,10 @@ def find_closing_pull(item: IssueId, state: State) -> ItemSnapshot | None:
     snapshot = state.items.get(item)
     tolerance = CLOSED_BY_MERGE_WINDOW if snapshot and snapshot.state is not ItemState.OPEN else 0
     earliest_merge = state.since.get(item, 0) - tolerance
-    for pull in (state.items.get(closer) for closer in find_closing_items(item, state)):
-        if pull is None or pull.kind is not ItemKind.PULL_REQUEST:
-            continue
-        if pull.state is ItemState.OPEN:
-            return pull
-        is_recent = state.since.get(pull.id, 0) >= earliest_merge
-        if pull.state is ItemState.MERGED and is_recent:
+    for closer in find_closing_items(item, state):
+        pull = state.items.get(closer)
+        is_recent = state.since.get(closer, 0) >= earliest_merge
+        if pull is not None and pull.state is ItemState.MERGED and is_recent:
             merged_pull = pull
     return merged_pull
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from bot.frozen import dataclass
 from bot.record.text import Span
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import (
@@ -28,6 +29,8 @@ from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, Use
 
 MAX_FAILED_REPAIRS = 3
 """After this many failed repairs, a pull request waits until a person asks for another repair."""
+MAX_CLOCK_SKEW_MS = 60_000
+"""The time by which GitHub's clock may be behind ours."""
 
 
 class RepairReason(StrEnum):
@@ -130,12 +133,24 @@ def get_repair_state(pull: IssueId, state: State) -> RepairState:
     return REPAIRS.of(state).get(pull, EMPTY_REPAIR_STATE)
 
 
-def name_pull_maker(pull: IssueId, state: State) -> str:
+def find_profile_that_opened(pull: IssueId, issue: IssueId, state: State) -> str:
+    """Return the profile whose run on ``issue`` opened the known ``pull``, or an empty string if no run did."""
+    agent_run = AGENT_RUNS.of(state).get(issue)
+    if agent_run is None or agent_run.pull != pull:
+        return ""
+    is_older_than_run = state.items[pull].created_at < agent_run.began - MAX_CLOCK_SKEW_MS
+    return "" if is_older_than_run else agent_run.attempts[-1].profile
+
+
+def name_pull_maker(pull: IssueId, state: State, issue: IssueId | None = None) -> str:
     """Return the agent whose work the known ``pull`` is, or else ``@login`` of its author.
 
-    The author alone would mislead, since a runner opens pull requests with its user's account.
+    The author alone would mislead, since a runner opens pull requests with its user's account. No maker is
+    recorded if ecos never saw the pull request open. Then the run of ``issue``, which it closes, can tell.
     """
     maker = get_repair_state(pull, state).maker or MERGED_PULL_MAKERS.of(state).get(pull)
+    if not maker and issue is not None:
+        maker = find_profile_that_opened(pull, issue, state)
     return maker or f"@{state.items[pull].author.login}"
 
 

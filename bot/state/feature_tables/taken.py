@@ -31,7 +31,7 @@ def find_taken_reason(item: IssueId, state: State) -> TakenReason | None:
     pull = find_closing_pull(item, state)
     if pull is not None:
         stage = ClaimStage.IN_REVIEW if pull.is_open_pull else ClaimStage.MERGED
-        return TakenReason(stage, holder_name or name_pull_maker(pull.id, state), pull.id)
+        return TakenReason(stage, holder_name or name_pull_maker(pull.id, state, item), pull.id)
     if joined_pull := find_joined_pull(item, state):  # ecos may not have read that on GitHub yet.
         is_merged = has_state(joined_pull, ItemState.MERGED, state)
         return TakenReason(ClaimStage.MERGED if is_merged else ClaimStage.IN_REVIEW, holder_name)

@@ -7,7 +7,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.claims import CLAIMS, ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
-from tests.features.runs.run_harness import NUMBER, PROFILE, RunHarness
+from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 
 PULL = f"WAZAA#{NUMBER}"
 
@@ -66,3 +66,27 @@ def test_merged_pull_request_stays_the_agents_work_while_its_issue_is_open(run):
     taken = find_taken_reason(issue, run.state)
     assert issue not in CLAIMS.of(run.state)
     assert (taken.stage, taken.by) == (ClaimStage.MERGED, PROFILE)
+
+
+def test_pull_request_that_ecos_first_sees_as_merged_is_the_agents_work(run):
+    job = run.job()
+    receive = run.receive
+    hold_back_webhooks(run, "pull_request")
+    run.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+    run.act(run.build_open_pull_act(job))
+    run.settle()
+    run.receive = receive
+    hold_back_webhooks(run, "issues")
+    run.does(acts.MergePull, "anna", PULL)
+
+    taken = find_taken_reason(run.id(run.issue), run.state)
+    assert (taken.stage, taken.by) == (ClaimStage.MERGED, PROFILE)
+
+
+def test_blocker_names_its_merged_pull_request_while_another_one_is_open(run):
+    job = run.job()
+    run.deliver(job)
+    run.act(acts.OpenPull("tom", WAZAA, "Another fix", f"Closes #{job.number}", NUMBER + 1))
+    run.does(acts.MergePull, "anna", PULL)
+
+    assert describe_issue_as_blocker(run).get("pull_request") == f"gerivdb/{PULL}"

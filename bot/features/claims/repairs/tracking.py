@@ -14,7 +14,6 @@ from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemPollDue, ItemWritten, ReviewDismissed
 from bot.record.snapshots import Actor, ItemSnapshot, Verdict
 from bot.state.feature_tables.agents import find_agent_by_bot_login, is_registered_bot
-from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
@@ -24,15 +23,13 @@ from bot.state.feature_tables.repairs import (
     RepairState,
     Request,
     find_issue_for_repair,
+    find_profile_that_opened,
     get_repair_state,
     is_open_same_repo_pull,
 )
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, Permission
-
-MAX_CLOCK_SKEW_MS = 60_000
-"""The time by which GitHub's clock may be behind ours."""
 
 
 def track_repairs(inbound: Inbound, situation: Situation) -> Decision:
@@ -99,13 +96,8 @@ def find_pull_maker(pull: IssueId, state: State) -> str:
     ):
         return agent.name
     for item in sorted(list_issues_closed_by(pull, state)):
-        agent_run = AGENT_RUNS.of(state).get(item)
-        if (
-            agent_run
-            and agent_run.pull == pull
-            and agent_run.began - MAX_CLOCK_SKEW_MS <= created_at
-        ):
-            return agent_run.attempts[-1].profile
+        if profile := find_profile_that_opened(pull, item, state):
+            return profile
     claims = (CLAIMS.of(state).get(item) for item in sorted(list_issues_closed_by(pull, state)))
     holders = (
         claim.holder

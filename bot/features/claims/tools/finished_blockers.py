@@ -7,7 +7,7 @@ from bot.features.claims.pull_lookup import fetch_pull_from_github
 from bot.features.claims.tools.arguments import ContextEntry
 from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.claims import find_closing_pull, find_merged_closing_pull
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 from bot.work.endings import get_end_reason
@@ -40,8 +40,11 @@ async def describe_finished_item(caller: Caller, item: IssueId) -> ContextEntry:
 
 
 def _find_pull_of_item(item: IssueId, state: State) -> IssueId | None:
-    """Return the pull request that closes ``item``, or else one that a runner reported and ecos has not read yet."""
-    if closing_pull := find_closing_pull(item, state):
+    """Return the pull request that most likely finished ``item``, or None if it has none.
+
+    That is a merged one, or else an open one, or else one that a runner reported and ecos has not read yet.
+    """
+    if closing_pull := find_merged_closing_pull(item, state) or find_closing_pull(item, state):
         return closing_pull.id
     agent_run = AGENT_RUNS.of(state).get(item)
     if agent_run and agent_run.pull and agent_run.pull not in state.items:
