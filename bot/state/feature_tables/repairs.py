@@ -145,8 +145,10 @@ def find_profile_that_opened(pull: IssueId, issue: IssueId, state: State) -> str
 def name_pull_maker(pull: IssueId, state: State, issue: IssueId | None = None) -> str:
     """Return the agent whose work the known ``pull`` is, or else ``@login`` of its author.
 
-    The author alone would mislead, since a runner opens pull requests with its user's account. No maker is
-    recorded if ecos never saw the pull request open. Then the run of ``issue``, which it closes, can tell.
+    The author alone would mislead, since a runner opens pull requests with its user's account.
+
+    ``issue`` is an issue that ``pull`` closes. If ecos never saw the pull request open, it has recorded no
+    maker, and takes the agent's name from the run of that issue.
     """
     maker = get_repair_state(pull, state).maker or MERGED_PULL_MAKERS.of(state).get(pull)
     if not maker and issue is not None:
