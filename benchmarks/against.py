@@ -39,11 +39,19 @@ def run(name: str, revision: str, size: Size) -> dict[str, Any]:
     }
 
 
+def build_command(name: str, size: Size) -> list[str]:
+    """Build the command for one repetition of a benchmark, which either revision can run."""
+    command = [sys.executable, "-m", "benchmarks", name, "--json", "--repetitions", "1"]
+    if size.is_tiny:
+        command.append("--tiny")
+    if size.folder:
+        command += ["--folder", str(size.folder)]
+    return command
+
+
 def _once(place: Path, name: str, size: Size) -> dict[str, dict[str, float]]:
     """The medians of one run in ``place``, in its own process."""
-    command = [sys.executable, "-m", "benchmarks", name, "--json", "--repetitions", "1"]
-    command += ["--tiny"] if size.tempo < 1 else []
-    command += ["--folder", str(size.folder)] if size.folder else []
+    command = build_command(name, size)
     environment = {**os.environ, "PYTHONPATH": str(place)}
     told = subprocess.run(command, cwd=place, env=environment, stdout=subprocess.PIPE, check=True)
     report = json.loads(told.stdout)

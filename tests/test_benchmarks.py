@@ -13,7 +13,10 @@ from typing import Any
 import httpx
 import pytest
 
+from benchmarks.__main__ import SIZES
+from benchmarks.against import build_command
 from benchmarks.harness.claimants import Held, doubles
+from benchmarks.harness.size import TINY
 from benchmarks.inputs.generated import Shape, generate
 from benchmarks.reading import TEXTS
 from benchmarks.servers.github import READER_TOKEN, GitHub, serving
@@ -120,6 +123,12 @@ def test_benchmark_prints_json_report_with_expected_rows(name: str, tmp_path: Pa
     figures = [figure for row in report["ecos"].values() for figure in row.values()]
     assert all(figure["min"] <= figure["median"] <= figure["max"] for figure in figures)
     assert list(tmp_path.iterdir()) == [], "a ledger was left behind"
+
+
+@pytest.mark.parametrize("name", SIZES)
+def test_comparison_of_revisions_is_tiny_only_when_asked(name: str) -> None:
+    assert "--tiny" not in build_command(name, SIZES[name])
+    assert "--tiny" in build_command(name, TINY)
 
 
 def test_overlapping_claims_on_same_item_are_counted_as_double_claims() -> None:

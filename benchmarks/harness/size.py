@@ -36,10 +36,12 @@ class Size:
     diffs: tuple[tuple[int, int], ...] = ((10, 500), (10, 50_000), (1_000, 50_000))
     """Numbers of changed files in ``push-check``, each with the number of all files."""
     folder: Path | None = None
+    is_tiny: bool = False
 
 
 FULL = Size()
 TINY = Size(
+    is_tiny=True,
     repetitions=1,
     seconds=0.2,
     prepared=50,
