@@ -37,6 +37,7 @@ class Size:
     """Numbers of changed files in ``push-check``, each with the number of all files."""
     folder: Path | None = None
     is_tiny: bool = False
+    """Whether ``--tiny`` chose this size. A comparison of revisions passes that flag on."""
 
 
 FULL = Size()
