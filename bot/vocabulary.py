@@ -77,6 +77,15 @@ class IssueRef:
         return f"{self.repo}#{self.number}"
 
 
+class PinKind(StrEnum):
+    """What a project's pin of a library names."""
+
+    RELEASE = "release"
+    """A version in a registry."""
+    COMMIT = "commit"
+    """A commit of the library's repository."""
+
+
 class Visibility(StrEnum):
     PUBLIC = "public"
     INTERNAL = "internal"

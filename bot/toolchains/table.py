@@ -1,0 +1,25 @@
+"""The table of toolchains, and the questions that concern all its rows."""
+
+from collections.abc import Iterable
+from fnmatch import fnmatchcase
+
+from bot.toolchains.toolchain import Library, Pin, ProjectFiles, Toolchain
+
+TOOLCHAINS: tuple[Toolchain, ...] = ()
+"""The toolchains, in the order in which they are asked for a proposal or a pin."""
+
+
+def get_toolchain(name: str) -> Toolchain | None:
+    return next((toolchain for toolchain in TOOLCHAINS if toolchain.name == name), None)
+
+
+def is_manifest(path: str, toolchains: Iterable[Toolchain] = TOOLCHAINS) -> bool:
+    """Return whether the file ``path``, in any folder, is a manifest or lock file of one of ``toolchains``."""
+    patterns = (pattern for toolchain in toolchains for pattern in toolchain.manifests)
+    return any(fnmatchcase(f"/{path}", f"*/{pattern}") for pattern in patterns)
+
+
+def find_pin(files: ProjectFiles, library: Library) -> Pin | None:
+    """Return how the project with ``files`` pins ``library``, or ``None`` if it does not."""
+    used = (toolchain for toolchain in TOOLCHAINS if toolchain.is_used(files))
+    return next(filter(None, (toolchain.find_pin(files, library) for toolchain in used)), None)
