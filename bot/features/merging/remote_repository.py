@@ -10,6 +10,7 @@ from typing import TypeVar
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import IssueEvent, ListEndpoint
+from bot.github.files import git_objects, tree
 from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
@@ -118,6 +119,21 @@ class RemoteRepository:
             self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query
         )
         return reader.parse_answer(await self.send(call), list[Pull], "pull requests")
+
+    async def fetch_parents(self, commit: str) -> list[str] | None:
+        """Fetch the ids of the parents of ``commit``. Return ``None`` if GitHub does not show it."""
+        call = tree.build_newest_commit_call(self.installation, self.name, commit)
+        return git_objects.read_parents(await self.send(call), commit)
+
+    async def fetch_tree_entries(self, commit: str) -> list[git_objects.TreeEntry] | None:
+        """Fetch all files, folders and submodules of ``commit``. Return ``None`` if GitHub does not list them all."""
+        call = tree.build_tree_call(self.installation, self.name, commit)
+        return git_objects.read_tree_entries(await self.send(call))
+
+    async def fetch_blob(self, blob: str) -> bytes | None:
+        """Fetch the content with the id ``blob``. Return ``None`` if GitHub does not send it."""
+        call = git_objects.build_blob_call(self.installation, self.name, blob)
+        return git_objects.read_blob(await self.send(call))
 
     async def is_item_open(self, number: int) -> bool:
         call = reader.build_item_call(self.installation, IssueRef(self.name, number))

@@ -86,6 +86,12 @@ MAX_REMEMBERED_ABSENCES = 100
 """The number of absences that are kept in memory. An absence that matters is in the log soon after it has ended."""
 
 
+async def run_in_thread(work: Callable[[], Result]) -> Result:
+    """Call ``work`` off the event loop, and return its result."""
+    # Do not use the thread that parses texts, since decisions wait for it.
+    return await asyncio.to_thread(work)
+
+
 @dataclass(slots=True)
 class _StateWatch:
     """A subscription that sets ``signal`` whenever a selected part of the state is replaced."""
@@ -438,8 +444,7 @@ class WorkerContext:
         )
 
     async def run_in_thread(self, work: Callable[[], Result]) -> Result:
-        # Do not use the thread that parses texts, since decisions wait for it.
-        return await asyncio.to_thread(work)
+        return await run_in_thread(work)
 
     def is_slow_to_render(self, item: IssueId) -> bool:
         """Return whether texts for ``item`` must be rendered off the event loop.
