@@ -15,6 +15,7 @@ LEFT = {
     "72cb5ce3-pbft": "executor",
     "0a5284c1-polling": "ledger",
     "0a5284c1-runs": "ledger",
+    "259d1766-together": "ledger",
 }
 """Each archive, with the data folder in it that is opened."""
 LEDGERS = OWN_DATA / "ledgers"

@@ -29,8 +29,8 @@ pytestmark = pytest.mark.anyio
 
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
-POLLED = [name for name in LEFT if name.startswith("0a5284c1")]
-"""Left by a bot with a user's token. They have claims, questions, runs and a split."""
+POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766"))]
+"""Left by a bot with a user's token. They have claims, questions, runs, a split, a joint run and a request to merge."""
 
 
 def marked(names: Iterable[str]) -> list[object]:

@@ -49,6 +49,7 @@ from tests.end_to_end.demo.demo_of_pbft_harness import FIELDS as FIELDS_WITH_PBF
 from tests.end_to_end.demo.demo_of_replicas_harness import FIELDS as FIELDS_WITH_REPLICAS
 from tests.end_to_end.process import ecos as run
 from tests.programs import find_free_ports
+from tests.promises.joint_run_json_harness import collect_fields
 from tests.promises.what_was_offered_harness import _render_group_metrics
 
 pytestmark = pytest.mark.anyio
@@ -386,6 +387,17 @@ async def test_routes_tools_metrics_and_json_fields_of_earlier_releases_still_ex
     assert asked
     async with live(tmp_path) as bot:
         assert [line for line in asked if not await offered(line, bot)] == []
+
+
+@pytest.mark.long
+async def test_json_from_split_to_merge_keeps_nested_fields_and_types_of_earlier_releases(
+    tmp_path: Path,
+) -> None:
+    lists = (OWN_DATA / "offered/fields").glob("*.txt")
+    released = {line for kept in lists for line in kept.read_text("utf-8").splitlines()}
+
+    assert released
+    assert sorted(released - await collect_fields(tmp_path)) == []
 
 
 NOT_OFFERED = """
