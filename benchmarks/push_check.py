@@ -14,6 +14,7 @@ from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from bot.lab.git_hosting.repositories import Repositories, plain_environment
 from bot.lab.sandbox.model.git import Signature
+from bot.lab.sandbox.model.tree import Entry
 from bot.runner.git.check import PathProblem, PublishRules, check_changes
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
@@ -92,7 +93,7 @@ async def _measure_cases(folder: Path, size: Size, rows: Rows) -> list[str]:
 async def _prepare_case(folder: Path, changed: int, files: int) -> Case:
     origin = Repositories(folder)
     origin.create(REPO, "main")
-    contents = {_name_file(number): _invent_source(number) for number in range(files)}
+    contents = {_name_file(number): Entry(_invent_source(number)) for number in range(files)}
     base = origin.commit(REPO, None, contents, Signature("ann", Instant(0), "Begin"))
     origin.set_branches(REPO, {"main": base})
     remote = RemoteRepository(id=REPO, clone_url=origin.path(REPO).as_uri(), default_branch="main")

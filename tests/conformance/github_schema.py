@@ -52,6 +52,12 @@ def convert_to_json_schema(schema: Json) -> Json:
         )  # nothing is both; elsewhere GitHub writes anyOf itself
     if "branch_protection_rule" in converted.get("enum", ()):
         converted["enum"] = [*converted["enum"], *NEWER_EVENTS]
+    if converted.get("title") == "Diff Entry":
+        for name in (
+            "blob_url",
+            "raw_url",
+        ):  # GitHub sends null for a submodule, against its description.
+            converted["properties"][name]["type"] = ["string", "null"]
     if schema.get("nullable") is not True:
         return converted
     if isinstance(converted.get("type"), str):

@@ -12,7 +12,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from bot.lab.git_hosting.push_rules import PushRules, refuse_push
-from bot.lab.git_hosting.repositories import OLDEST_GIT, Repositories
+from bot.lab.git_hosting.repositories import HEADS, OLDEST_GIT, TAGS, Repositories
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.call import can_see
 from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of
@@ -41,13 +41,17 @@ class GitServer:
     git: Repositories
     forbidden: list[str] = field(default_factory=list)
     rules: PushRules = field(default_factory=PushRules)
+    people: set[UserId] = field(default_factory=set)
+    """The accounts whose token no runner has. None of their pushes is forbidden."""
     _written: dict[RepoId, dict[str, str]] = field(default_factory=dict)
     _capabilities: bytes = b""
 
     async def respond(self, http: Request) -> Response:
-        path, body = http.path_params["service"], await http.body()
-        lists = path == "info/refs"
-        service = http.query_params.get("service", "") if lists else path
+        body = await http.body()
+        lists = "service" not in http.path_params
+        service = (
+            http.query_params.get("service", "") if lists else f"git-{http.path_params['service']}"
+        )
         try:
             repo, pusher = self._admit(http, service)
         except Refusal as refusal:
@@ -64,8 +68,11 @@ class GitServer:
         elif pusher is None or lists:
             answer = await asyncio.to_thread(run)
         else:
+            tags = self.git.read_refs(repo, TAGS)
             answer = refuse_push(self.git, repo, self.rules, body) or run()
             self._read_branches(repo, pusher)
+            if self.git.read_refs(repo, TAGS) != tags:
+                self._blame(pusher, "tags were changed")
         if lists and (service == PUSH or "version=2" not in version):
             answer = b"%04x# service=%b\n0000%b" % (len(service) + 15, service.encode(), answer)
         kind = f"application/x-{service}-{'advertisement' if lists else 'result'}"
@@ -75,7 +82,8 @@ class GitServer:
         """The repository, and who pushes if it is a push. Raises Refusal."""
         store = self.box.world.store
         caller = caller_of(store, http.headers, self.box.clock())
-        repo = store.repository_named(RepoName(http.path_params["owner"], http.path_params["name"]))
+        name = http.path_params["name"].removesuffix(".git")
+        repo = store.repository_named(RepoName(http.path_params["owner"], name))
         seen = repo is not None and can_see(store, caller, repo)
         if isinstance(caller, AsNobody) and (service == PUSH or not seen):
             raise Refusal(401, "Requires authentication")
@@ -98,25 +106,29 @@ class GitServer:
 
     def _read_branches(self, repo: RepoId, pusher: UserId) -> None:
         """Tell the world what a push has changed."""
-        world, before, after = self.box.world, self._written[repo], self.git.branches(repo)
+        world, before, after = self.box.world, self._written[repo], self.git.read_refs(repo, HEADS)
         stamp, self._written[repo] = Stamp(pusher, self.box.clock()), after
         for name in before.keys() - after.keys():
             world.record(PUSHED, delete_branch(world.store, stamp, Ref(repo, name)), stamp.at)
-            self.forbidden.append(f"{name} was deleted")
+            self._blame(pusher, f"{name} was deleted")
         for name, sha in sorted(after.items() - before.items()):
             commits, pulls = world.store.commits, world.store.open_from(Ref(repo, name))
             for ids, message in self.git.commits(repo, sha, [*before.values()]):
-                files, pull = self.git.files(repo, ids[0]), pulls[0].at if pulls else None
+                pull = pulls[0].at if pulls else None
                 first, second, *_ = (*ids[1:], None, None)
-                made = Commit(ids[0], first, repo, name, files, message, stamp, pull, second)
+                made = Commit(ids[0], first, repo, name, self.git, message, stamp, pull, second)
                 commits = commits.set(made.sha, made)
             store = replace(world.store, commits=commits)
             if name == store.default_branch(repo):
-                self.forbidden.append(f"{name} was pushed to")
+                self._blame(pusher, f"{name} was pushed to")
             elif name in before and before[name] not in ancestry(store, sha):
-                self.forbidden.append(f"commits of {name} were overwritten")
+                self._blame(pusher, f"commits of {name} were overwritten")
             world.record(PUSHED, receive(store, stamp, Ref(repo, name), sha), stamp.at)
         self.box.touched()
+
+    def _blame(self, pusher: UserId, fault: str) -> None:
+        if pusher not in self.people:
+            self.forbidden.append(fault)
 
 
 def serve_git(box: Sandbox, folder: Path) -> GitServer:

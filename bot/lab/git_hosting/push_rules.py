@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
+from io import BytesIO
 from tempfile import TemporaryDirectory
 
 from bot.lab.git_hosting.repositories import HEADS, Repositories
@@ -102,13 +103,13 @@ def _find_violations(
 def _read_new_files(run: Callable[..., bytes], sha: str) -> Iterator[tuple[str, bytes]]:
     """Yield the path and content of each version of a file that no branch has yet."""
     objects = run("rev-list", "--objects", sha, "--not", "--branches")
-    rest = run("cat-file", "--batch=%(objecttype) %(objectsize) %(rest)", given=objects)
-    while rest:
-        header, _, rest = rest.partition(b"\n")
-        kind, size, path = header.decode(errors="replace").split(" ", 2)
+    output = BytesIO(run("cat-file", "--batch=%(objecttype) %(objectsize) %(rest)", given=objects))
+    while header := output.readline():
+        kind, size, path = header.decode(errors="replace").removesuffix("\n").split(" ", 2)
+        content = output.read(int(size))
+        output.readline()
         if kind == "blob":
-            yield path, rest[: int(size)]
-        rest = rest[int(size) + 1 :]
+            yield path, content
 
 
 def _write_answer(refs: list[str], violation: _Violation) -> bytes:

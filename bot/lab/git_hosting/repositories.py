@@ -2,15 +2,18 @@
 
 import hashlib
 import os
+import re
 import subprocess
 import zlib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from io import BytesIO
 from pathlib import Path
 
 from immutables import Map
 
 from bot.lab.sandbox.model.git import Signature
+from bot.lab.sandbox.model.tree import Entry, Mode, Tree, extract_files
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.system.files import replace_file
 from bot.vocabulary import RepoId
@@ -18,7 +21,20 @@ from bot.vocabulary import RepoId
 OLDEST_GIT = (2, 38)
 """The first that merges without a work tree."""
 HEADS = "refs/heads/"
-_SETTINGS = "[transfer]\nhideRefs = refs/sandbox\n[receive]\nautogc = false\n[core]\nfsync = none\n"
+TAGS = "refs/tags/"
+_SETTINGS = """
+[core]
+fsync = none
+[receive]
+autogc = false
+[transfer]
+hideRefs = refs/sandbox
+[uploadpack]
+allowAnySHA1InWant = true
+allowFilter = true
+"""
+_TREE_ROW = re.compile(rb"(\d+) (\w+) (\w+)\t([^\0]+)\0")
+"""The mode, type, id and path of an entry."""
 
 
 def plain_environment() -> dict[str, str]:
@@ -34,7 +50,8 @@ class Repositories:
     folder: Path
     environment: dict[str, str] = field(default_factory=plain_environment)
     _blobs: dict[bytes, bytes] = field(default_factory=dict)
-    _trees: dict[tuple[str, str], str | None] = field(default_factory=dict)
+    _trees: dict[str, Tree] = field(default_factory=dict)
+    _merged_trees: dict[tuple[str, str], str | None] = field(default_factory=dict)
 
     def path(self, repo: RepoId) -> Path:
         return self.folder.absolute() / f"{repo}.git"
@@ -53,7 +70,7 @@ class Repositories:
         )
 
     def commit(
-        self, repo: RepoId, parent: str | None, files: Mapping[str, bytes | None], by: Signature
+        self, repo: RepoId, parent: str | None, files: Mapping[str, Entry | None], by: Signature
     ) -> str:
         stream = b"".join(_import_stream(parent, files, by))
         return self.run(repo, "fast-import", "--quiet", "--force", given=stream).decode().strip()
@@ -83,43 +100,60 @@ class Repositories:
         return self._merged_tree(repo, base, head) is None
 
     def _merged_tree(self, repo: RepoId, base: str, head: str) -> str | None:
-        if (base, head) not in self._trees:
+        if (base, head) not in self._merged_trees:
             try:
                 tree = self.run(repo, "merge-tree", "--write-tree", base, head).decode().strip()
             except subprocess.CalledProcessError as failed:
                 if failed.returncode != 1:
                     raise
                 tree = None
-            self._trees[base, head] = tree
-        return self._trees[base, head]
+            self._merged_trees[base, head] = tree
+        return self._merged_trees[base, head]
 
-    def files(self, repo: RepoId, sha: str) -> Map[str, bytes]:
-        rows = (
-            row.split(b"\t", 1) for row in self.run(repo, "ls-tree", "-rz", sha).split(b"\0")[:-1]
-        )
-        ids = {path: entry.split()[2] for entry, path in rows if entry.split()[1] == b"blob"}
-        if new := [*{*ids.values()} - self._blobs.keys()]:
-            rest = self.run(repo, "cat-file", "--batch=%(objectsize)", given=b"\n".join(new))
+    def files(self, repo: RepoId, sha: str) -> dict[str, bytes]:
+        return extract_files(self.read_tree(repo, sha))
+
+    def read_tree(self, repo: RepoId, sha: str) -> Tree:
+        if sha not in self._trees:
+            self._trees[sha] = Map(self._list_entries(repo, sha))
+        return self._trees[sha]
+
+    def _list_entries(self, repo: RepoId, sha: str) -> Iterator[tuple[str, Entry]]:
+        listing = self.run(repo, "ls-tree", "-rz", sha)
+        rows = _TREE_ROW.findall(listing)
+        self._load_blobs(repo, {content_id for _, kind, content_id, _ in rows if kind == b"blob"})
+        for mode, kind, content_id, path in rows:
+            content = self._blobs[content_id] if kind == b"blob" else content_id
+            yield path.decode(errors="replace"), Entry(content, Mode(mode.decode()))
+
+    def _load_blobs(self, repo: RepoId, blobs: set[bytes]) -> None:
+        if new := [*blobs - self._blobs.keys()]:
+            request = b"\n".join(new)
+            output = BytesIO(self.run(repo, "cat-file", "--batch=%(objectsize)", given=request))
             for blob in new:
-                size, _, rest = rest.partition(b"\n")
-                self._blobs[blob], rest = rest[: int(size)], rest[int(size) + 1 :]
-        return Map({path.decode(errors="replace"): self._blobs[one] for path, one in ids.items()})
+                self._blobs[blob] = output.read(int(output.readline()))
+                output.readline()
 
-    def branches(self, repo: RepoId) -> dict[str, str]:
-        """The newest commit of each, by name."""
-        heads = self.path(repo) / HEADS  # nothing packs them
+    def read_blob(self, repo: RepoId, blob: str) -> bytes | None:
+        output = self.run(repo, "cat-file", "--batch=%(objecttype)", given=blob.encode())
+        kind, _, content = output.partition(b"\n")
+        return content.removesuffix(b"\n") if kind == b"blob" else None
+
+    def read_refs(self, repo: RepoId, prefix: str) -> dict[str, str]:
+        """Return the id that each branch (``HEADS``) or tag (``TAGS``) names, by its name."""
+        root = self.path(repo) / prefix  # nothing packs them
         return {
-            Path(folder, name).relative_to(heads).as_posix(): Path(folder, name)
+            Path(folder, name).relative_to(root).as_posix(): Path(folder, name)
             .read_text("ascii")
             .strip()
-            for folder, _, names in os.walk(heads)
+            for folder, _, names in os.walk(root)
             for name in names
             if not name.endswith(".lock")
         }
 
     def set_branches(self, repo: RepoId, tips: Mapping[str, str]) -> None:
         """Move these branches; ``NO_COMMIT`` deletes one. Git checks the name of each new branch."""
-        existing = self.branches(repo) if tips else {}
+        existing = self.read_refs(repo, HEADS) if tips else {}
         orders = ""
         for name, sha in tips.items():
             if name in existing and sha != NO_COMMIT:
@@ -143,7 +177,7 @@ def _identity(by: Signature) -> str:
 
 
 def _import_stream(
-    parent: str | None, files: Mapping[str, bytes | None], by: Signature
+    parent: str | None, files: Mapping[str, Entry | None], by: Signature
 ) -> Iterator[bytes]:
     """The input of ``git fast-import`` for one commit. It prints the id."""
 
@@ -154,10 +188,12 @@ def _import_stream(
     yield data(by.message.encode())
     if parent is not None:
         yield f"from {parent}\n".encode()
-    for path, content in files.items():
+    for path, entry in files.items():
         quoted = b'"%b"' % b"".join(b"\\%03o" % byte for byte in path.encode())
-        if content is None:
+        if entry is None:
             yield b"D %b\n" % quoted
+        elif entry.is_submodule:
+            yield b"M %b %b %b\n" % (entry.mode.encode(), entry.content, quoted)
         else:
-            yield b"M 100644 inline %b\n%b" % (quoted, data(content))
+            yield b"M %b inline %b\n%b" % (entry.mode.encode(), quoted, data(entry.content))
     yield b"\nget-mark :1\n"

@@ -36,7 +36,7 @@ from bot.lab.runs.scripts import Scripts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.commits import tip
-from bot.lab.sandbox.model.records import MAIN, Issue
+from bot.lab.sandbox.model.records import MAIN, MERGE_METHODS, Issue
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository, SeedUser
 from bot.lab.sandbox.stories.story import Story
 from bot.runner.git.program import check_git_version
@@ -48,6 +48,7 @@ from bot.vocabulary import Duration, Instant, Permission, RepoName, Visibility
 OWNER, USER, REVIEWER = "shop", "marie", "paul"
 """Runners have the token of the user. The scripted person is the reviewer."""
 TOKEN = "ghp_" + "sandbox".ljust(36, "0")
+_REVIEWER_TOKEN = "ghp_" + "reviewer".ljust(36, "0")
 PROFILE, MACHINE = "scripted", "runner"
 GLANCE_S = 0.02
 STILL_S = 120.0
@@ -62,7 +63,10 @@ Event = Mapping[str, Any]
 
 
 def shop(
-    *names: str, policy: Mapping[str, object] | None = None, default_branch: str = MAIN
+    *names: str,
+    policy: Mapping[str, object] | None = None,
+    default_branch: str = MAIN,
+    merge_methods: tuple[str, ...] = MERGE_METHODS,
 ) -> Story:
     """Private repositories that trust each other, without issues. ``policy``: more keys of ``ecosystem.yml``."""
     roles = {USER: Permission.ADMIN, REVIEWER: Permission.WRITE}
@@ -78,6 +82,7 @@ def shop(
                 (),
                 True,
                 default_branch=default_branch,
+                merge_methods=merge_methods,
             )
             for one in names
         ),
@@ -162,7 +167,34 @@ class Lab:
         store = self.stage.world.store
         repo = store.names[RepoName(OWNER, repository).casefold()]
         files = self.git.git.files(repo, tip(store, repo))
-        return {path: content.decode() for path, content in files.items()}
+        return {path: content.decode(errors="replace") for path, content in files.items()}
+
+    def build_person_url(self, repository: str) -> str:
+        """Return an address at which git acts as the reviewer. No push to it is a fault, and it contains a token."""
+        store = self.stage.world.store
+        reviewer = store.logins[REVIEWER]
+        tokens = store.user_tokens.set(_REVIEWER_TOKEN, reviewer)
+        self.stage.world.store = replace(store, user_tokens=tokens)
+        self.git.people.add(reviewer)
+        origin = store.links.web.replace("://", f"://{REVIEWER}:{_REVIEWER_TOKEN}@")
+        return f"{origin}/{OWNER}/{repository}.git"
+
+    async def push_as_person(self, repository: str, checkout: Path, *refspecs: str) -> None:
+        """Push from ``checkout`` as the reviewer. Raises Outage if git fails.
+
+        ``+HEAD:main`` replaces the history with which the repository began, and ``v1.0`` pushes that tag.
+        """
+        process = await asyncio.create_subprocess_exec(
+            *("git", "push", self.build_person_url(repository), *refspecs),
+            cwd=checkout,
+            env=self.environment() | {"GIT_TERMINAL_PROMPT": "0"},
+            stdin=DEVNULL,
+            stdout=PIPE,
+            stderr=STDOUT,
+        )
+        output, _ = await process.communicate()
+        if process.returncode:
+            raise Outage(f"the push to {repository} failed: {output.decode(errors='replace')}")
 
     def faults(self) -> list[str]:
         """What no runner may ever do, and one did."""

@@ -276,7 +276,10 @@ class ReopenIssue:
 
 @dataclass(frozen=True, slots=True)
 class MergePull:
-    """``squash``: the base gets the changes in one commit, and none of the branch's commits."""
+    """Merges with the first method that the repository allows.
+
+    ``squash``: instead, the base gets the changes in one commit, and none of the branch's commits.
+    """
 
     by: str
     repo: RepoName

@@ -244,9 +244,8 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
         case acts.ReopenIssue():
             return issues.reopen_item(store, by, item, now)
         case acts.MergePull():
-            return code.merge_pull(
-                store, by, item, now, code.MergeOptions("squash" if act.squash else "merge")
-            )
+            method = "squash" if act.squash else repo.merge_methods[0]
+            return code.merge_pull(store, by, item, now, code.MergeOptions(method))
         case acts.DeleteIssue():
             return issues.delete_item(store, by, item)
         case acts.TransferIssue():

@@ -11,9 +11,10 @@ from bot.lab.sandbox.endpoints import (
     apps,
     checks,
     comments,
-    contents,
+    commits,
     deliveries,
     events,
+    files,
     graphql,
     issues,
     marks,
@@ -215,10 +216,11 @@ ROUTES = (
         "PUT", _P + "/merge", pulls.merge, _FILES_WRITE, creates=True, act=acts.MergePull,
         takes="commit_message commit_title merge_method sha",
     ),
-    Route("GET", _R + "/contents/{path}", contents.show, _FILES, takes="ref"),
-    Route("GET", _R + "/commits", contents.list_commits, _FILES, takes="sha"),
-    Route("GET", _R + "/compare/{basehead}", contents.compare, _FILES),
-    Route("GET", _R + "/git/trees/{ref}", contents.show_tree, _FILES, takes="recursive"),
+    Route("GET", _R + "/contents/{path}", files.show_contents, _FILES, takes="ref"),
+    Route("GET", _R + "/commits", commits.list_commits, _FILES, takes="sha"),
+    Route("GET", _R + "/compare/{basehead}", commits.compare, _FILES),
+    Route("GET", _R + "/git/trees/{ref}", files.show_tree, _FILES, takes="recursive"),
+    Route("GET", _R + "/git/blobs/{file_sha}", files.show_blob, _FILES),
     Route(
         "GET", _R + "/actions/runs", actions.list_runs, _ACTIONS,
         takes="branch event head_sha status",
@@ -255,8 +257,8 @@ ROUTES = (
 
 def _pattern(path: str) -> re.Pattern[str]:
     numbers = re.sub(r"\{(\w+_(?:number|id))\}", r"(?P<\1>[0-9]{1,18})", path)
-    files = numbers.replace("{path}", "(?P<path>.*)")
-    return re.compile(re.sub(r"\{(\w+)\}", r"(?P<\1>[^/]+)", files))
+    with_path = numbers.replace("{path}", "(?P<path>.*)")
+    return re.compile(re.sub(r"\{(\w+)\}", r"(?P<\1>[^/]+)", with_path))
 
 
 _COMPILED = tuple((route, _pattern(route.path)) for route in ROUTES)

@@ -263,7 +263,8 @@ def _application(sandbox: Sandbox) -> Starlette:
         Route("/break", _Plain(sandbox, sandbox.breaking, "")),
         *(Route(path, _Plain(sandbox, registering.respond, "")) for path in registering.PATHS),
         Route(oauth.PATH, _Plain(sandbox, oauth.respond, "")),
-        Route("/{owner}/{name}.git/{service:path}", sandbox.serve_git, methods=["GET", "POST"]),
+        Route("/{owner}/{name}/info/refs", sandbox.serve_git),
+        Route("/{owner}/{name}/git-{service}", sandbox.serve_git, methods=["POST"]),
         Mount("/", app=_Plain(sandbox, site.respond, "")),
     ]
     app = Starlette(routes=routes, middleware=[Middleware(_OwnOrigin)], lifespan=lifespan)

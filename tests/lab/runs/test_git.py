@@ -2,65 +2,23 @@
 
 import asyncio
 import subprocess
-from dataclasses import dataclass
+from base64 import b64decode
 from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
 
 from bot.lab.git_hosting.push_rules import PushRules
-from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab, run_lab, shop
+from bot.lab.runs.lab import REVIEWER, TOKEN, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.vocabulary import RepoName
+from bot.lab.sandbox.model.tree import Entry, Mode
+from bot.vocabulary import Visibility
+from tests.conformance.github_schema import GitHubSchema
+from tests.lab.runs.git_harness import API, Checkout, cloned
 
 pytestmark = pytest.mark.anyio
-API = RepoName(OWNER, "api")
-
-
-@dataclass
-class Checkout:
-    lab: Lab
-    path: Path
-
-    async def git(self, *arguments: str, token: str = TOKEN) -> str:
-        settings = ["user.name=Marie", "user.email=marie@example.org"]
-        settings += [f"http.extraHeader=Authorization: Bearer {token}"] if token else []
-        command = ["git", *(word for one in settings for word in ("-c", one)), *arguments]
-        environment = self.lab.environment() | {"GIT_TERMINAL_PROMPT": "0"}
-        return await asyncio.to_thread(
-            subprocess.check_output, command, cwd=self.path, env=environment, encoding="utf-8"
-        )
-
-    async def api(self, path: str, **body: object) -> httpx.Response:
-        url = f"{self.lab.stage.box.api_url}/repos/{API}{path}"
-        headers = {"authorization": f"Bearer {TOKEN}"}
-        async with httpx.AsyncClient(trust_env=False, headers=headers) as client:
-            return await client.request("POST" if body else "GET", url, json=body or None)
-
-    async def fetch_merge_state(self, number: int) -> str:
-        """Ask until GitHub has tried the merge."""
-        while (shown := (await self.api(f"/pulls/{number}")).json())["mergeable"] is None:  # noqa: ASYNC110
-            await asyncio.sleep(0.1)
-        return shown["mergeable_state"]
-
-    async def propose(self, branch: str, text: str, body: str = "", base: str = "main") -> int:
-        await self.git("checkout", "-b", branch, "origin/HEAD")
-        await self.commit(text)
-        await self.git("push", "origin", branch)
-        made = await self.api("/pulls", title=branch, body=body, head=branch, base=base, draft=True)
-        return int(made.json()["number"])
-
-    async def commit(self, text: str) -> None:
-        (self.path / "list.txt").write_text("\n".join(text) + "\n", "utf-8")
-        await self.git("commit", "-am", text)
-
-
-async def cloned(lab: Lab, folder: Path) -> Checkout:
-    lab.act(acts.WriteFile(REVIEWER, API, "list.txt", "a\nb\nc\nd\ne\n"))
-    checkout = Checkout(lab, folder)
-    await checkout.git("clone", (await checkout.api("")).json()["clone_url"], "checkout")
-    return Checkout(lab, folder / "checkout")
 
 
 @pytest.mark.long
@@ -212,3 +170,187 @@ async def test_a_comparison_has_the_commits_and_patches_that_git_has(tmp_path: P
         ] == [line.split() for line in commits.splitlines()]
         (file,) = comparison["files"]
         assert (await checkout.git("diff", "origin/main...first")).endswith(f"\n{file['patch']}\n")
+
+
+@pytest.mark.long
+async def test_tags_of_a_person_stay_and_only_those_of_a_runner_are_faults(tmp_path: Path) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.commit("Abcde")
+        await checkout.git("tag", "light")
+        await checkout.git("tag", "-am", "A release", "lib/v1.0")
+        await lab.push_as_person("api", checkout.path, "main", "light", "lib/v1.0")
+        lab.act(acts.WriteFile(REVIEWER, API, "other.txt", "1"))
+        await checkout.git("clone", lab.build_person_url("api"), str(tmp_path / "fresh"), token="")
+
+        fresh = Checkout(lab, tmp_path / "fresh")
+        assert await fresh.git("show-ref", "--tags", "-d") == await checkout.git(
+            "show-ref", "--tags", "-d"
+        )
+        assert lab.faults() == []
+        await checkout.git("push", "origin", "HEAD:refs/tags/v2.0")
+        assert lab.faults() == ["tags were changed"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("protocol", ["0", "2"])
+async def test_anybody_fetches_an_old_commit_by_its_id_once_the_repository_is_public(
+    tmp_path: Path, protocol: str
+) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        first = await checkout.resolve("HEAD~")
+        await checkout.git("init", str(tmp_path / "empty"))
+        empty = Checkout(lab, tmp_path / "empty")
+        url = (await checkout.api("")).json()["html_url"]  # It lacks ".git".
+        fetch = ("-c", f"protocol.version={protocol}", "fetch", "--depth=1", url, first)
+
+        with pytest.raises(subprocess.CalledProcessError):
+            await empty.git(*fetch, token="")
+        lab.act(acts.ChangeVisibility(USER, API, Visibility.PUBLIC))
+        await empty.git(*fetch, token="")
+        assert await empty.resolve("FETCH_HEAD") == first
+
+
+SPECIAL_ENTRIES = {
+    "run.sh": Entry(b"true\n", Mode.EXECUTABLE),
+    "docs/inside": Entry(b"../list.txt", Mode.SYMLINK),
+    "docs/outside": Entry(b"/nowhere", Mode.SYMLINK),
+    "large.bin": Entry(bytes(range(256)) * 5_000),
+    "vendor/lib": Entry(b"1" * 40, Mode.SUBMODULE),
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("method", ["merge", "squash", "rebase", "queue"])
+async def test_a_merge_keeps_submodules_modes_and_binary_files_and_names_its_commit(
+    tmp_path: Path, method: str
+) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        number = await checkout.propose("work", "Abcde")
+        await checkout.commit_entries(SPECIAL_ENTRIES)
+        await checkout.git("push", "origin", "work")
+        lab.act(acts.MarkReady(REVIEWER, API, number))
+        lab.act(acts.Push(REVIEWER, API, number, {"run.sh": "false\n"}))
+        lab.act(acts.WriteFile(REVIEWER, API, "other.txt", "1"))
+        if method == "queue":
+            lab.act(acts.QueuePull(REVIEWER, API, number))
+        else:
+            assert (await checkout.merge(number, method)).status_code == 200
+        await checkout.git("fetch")
+
+        pull = (await checkout.api(f"/pulls/{number}")).json()
+        assert pull["merge_commit_sha"] == await checkout.resolve("origin/main")
+        assert (
+            await checkout.git("diff", "--name-only", "origin/work", "origin/main") == "other.txt\n"
+        )
+        assert (await checkout.git("ls-tree", "origin/main", "run.sh")).startswith("100755")
+
+
+@pytest.mark.long
+async def test_a_person_squashes_where_only_that_is_allowed(tmp_path: Path) -> None:
+    async with run_lab(tmp_path, shop("api", merge_methods=("squash",))) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.propose("work", "Abcde")
+        lab.person.look()
+        await checkout.git("fetch")
+
+        subjects = await checkout.git("log", "origin/main", "--format=%s")
+        assert subjects.splitlines() == ["Abcde (#1)", "Change list.txt", "Begin"]
+
+
+@pytest.mark.long
+async def test_two_moves_of_one_submodule_conflict(tmp_path: Path) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.commit_entries({"lib": Entry(b"1" * 40, Mode.SUBMODULE)})
+        await lab.push_as_person("api", checkout.path, "main")
+        await checkout.commit_entries({"lib": Entry(b"2" * 40, Mode.SUBMODULE)})
+        await checkout.git("push", "origin", "HEAD:work")
+        await checkout.api("/pulls", title="Move lib", head="work", base="main")
+        await checkout.git("reset", "HEAD~")
+        await checkout.commit_entries({"lib": Entry(b"3" * 40, Mode.SUBMODULE)})
+        await lab.push_as_person("api", checkout.path, "main")
+
+        assert await checkout.fetch_merge_state(1) == "dirty"
+
+
+@pytest.mark.long
+async def test_the_api_shows_submodules_modes_and_large_files_as_git_has_them(
+    tmp_path: Path, conformance: GitHubSchema | None
+) -> None:
+    async with run_lab(tmp_path, shop("api", "lib")) as lab:
+        checkout = await cloned(lab, tmp_path)
+
+        async def read(path: str) -> Any:
+            answer = await checkout.api(path)
+            assert answer.status_code == 200
+            if conformance:
+                route = f"/repos/{API}{path.partition('?')[0]}"
+                conformance.check_response("GET", route, 200, answer.content)
+            return answer.json()
+
+        library = f"{lab.stage.world.store.links.web}/shop/lib"
+        sources = f'[submodule "lib"]\n\tpath = vendor/lib\n\turl = {library}.git\n'
+        await checkout.commit_entries(SPECIAL_ENTRIES | {".gitmodules": Entry(sources.encode())})
+        await lab.push_as_person("api", checkout.path, "main")
+        await checkout.commit_entries(
+            {"vendor/lib": Entry(b"2" * 40, Mode.SUBMODULE), "run.sh": Entry(b"true\n")}
+        )
+        await checkout.git("push", "origin", "HEAD:work")
+        await checkout.api("/pulls", title="Move lib", head="work", base="main")
+
+        tree = (await read("/git/trees/work?recursive=1"))["tree"]
+        rows = [
+            "{mode} {type} {sha}\t{path}".format(**row) for row in tree if row["type"] != "tree"
+        ]
+        assert rows == (await checkout.git("ls-tree", "-r", "HEAD")).splitlines()
+
+        submodule = await read("/contents/vendor/lib")
+        assert (submodule["type"], submodule["submodule_git_url"]) == (
+            "submodule",
+            f"{library}.git",
+        )
+        assert submodule["html_url"] == f"{library}/tree/{'1' * 40}"
+        assert [(row["type"], row["sha"]) for row in await read("/contents/vendor")] == [
+            ("file", "1" * 40)
+        ]
+        assert (await read("/contents/docs/outside"))["target"] == "/nowhere"
+        assert b64decode((await read("/contents/docs/inside"))["content"]).startswith(b"a\nb\n")
+
+        large = await read("/contents/large.bin")
+        blob = await read(f"/git/blobs/{large['sha']}")
+        assert (large["content"], b64decode(blob["content"])) == (
+            "",
+            SPECIAL_ENTRIES["large.bin"].content,
+        )
+
+        script, moved = files = await read("/pulls/1/files")
+        assert (await read("/compare/main...work"))["files"] == files
+        assert (script["filename"], script["changes"]) == ("run.sh", 0)
+        assert (moved["sha"], moved["blob_url"]) == ("2" * 40, None)
+        assert (await checkout.git("show", "HEAD")).endswith(f"\n{moved['patch']}\n")
+
+
+@pytest.mark.long
+async def test_a_history_of_thousands_of_commits_replaces_the_default_branch(
+    tmp_path: Path,
+) -> None:
+    count = 5_000
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        commit = "commit refs/heads/old\ncommitter A <a@example.org> {0} +0000\ndata 0\n"
+        change = "M 100644 inline list.txt\ndata <<END\n{0}\nEND\n"
+        history = "".join((commit + change).format(number) for number in range(count))
+        fast_import = ["git", "-C", str(checkout.path), "fast-import", "--quiet"]
+        await asyncio.to_thread(subprocess.run, fast_import, input=history.encode(), check=True)
+        await lab.push_as_person("api", checkout.path, "+old:main")
+        await checkout.git("fetch")
+        await checkout.propose("work", "Abcde")
+        lab.person.look()
+
+        root = await checkout.resolve(f"old~{count - 1}")
+        assert (await checkout.api(f"/compare/{root}...main")).json()["ahead_by"] == count + 1
+        assert lab.files("api") == {"list.txt": "A\nb\nc\nd\ne\n"}
+        assert lab.faults() == []

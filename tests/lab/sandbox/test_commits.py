@@ -75,3 +75,13 @@ def test_files_are_read_from_any_commit(world: World, client: Client) -> None:
         assert [one["name"] for one in me.json("GET", f"{REPO}/contents/", ref=ref)] == ["a.md"]
     assert [one["type"] for one in me.json("GET", f"{REPO}/contents/")] == ["dir"]
     assert me.status("GET", path, ref="nowhere") == 404
+
+
+def test_a_blob_is_shown_only_in_its_own_repository(world: World, client: Client) -> None:
+    world.act(acts.WriteFile("anna", WAZAA, "a.md", "One\n"), START)
+    me = client.signed_in()
+    blob = me.json("GET", f"{REPO}/contents/a.md")["sha"]
+
+    assert b64decode(me.json("GET", f"{REPO}/git/blobs/{blob}")["content"]) == b"One\n"
+    assert me.status("GET", f"/repos/gerivdb/Vault/git/blobs/{blob}") == 404
+    assert me.status("GET", f"{REPO}/git/blobs/main") == 422

@@ -6,9 +6,11 @@ from dataclasses import replace
 import pytest
 
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName
-from tests.lab.sandbox.client import START, person
+from tests.lab.sandbox.client import START, person, world_from
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PULL = "/repos/gerivdb/WAZAA/pulls/30"
@@ -47,3 +49,23 @@ def test_only_an_allowed_method_merges(world):
     anna = person(configure(world, merge_methods=("squash",)), "anna")
     assert anna.status("PUT", f"{PULL}/merge", {}) == 405
     assert anna.status("PUT", f"{PULL}/merge", {"merge_method": "squash"}) == 200
+
+
+def test_a_person_cannot_squash_where_the_story_allows_other_methods(observer):
+    story = """
+name: rebase
+ecosystem:
+  app: ecos
+  owners: {gerivdb: {}}
+  users: {anna: {}}
+  repositories:
+    gerivdb/WAZAA:
+      visibility: public
+      roles: {anna: admin}
+      merge-methods: [rebase]
+"""
+    world = world_from(parse_story(story, "rebase.yml", needs_acts=False), observer)
+    world.act(acts.OpenPull("anna", WAZAA, "A change"), START)
+    with pytest.raises(Refusal, match="squash is not allowed"):
+        world.act(acts.MergePull("anna", WAZAA, 1, squash=True), START)
+    assert world.act(acts.MergePull("anna", WAZAA, 1), START).kind == "issue-merged"

@@ -34,7 +34,7 @@ IN_PATH = {
     "owner": "gerivdb", "org": "gerivdb", "repo": "WAZAA", "username": "anna", "assignee": "tom", "name": "bug",
     "issue_number": 29, "pull_number": 30, "delivery_id": 1, "reaction_id": 1, "issue_id": 1, "review_id": 1,
     "review_comment_id": 1, "code": "x", "branch": "main", "path": "a/b.md", "basehead": "main...change-30",
-    "workflow_id": 1,
+    "workflow_id": 1, "file_sha": "0" * 40,
 }  # fmt: skip
 
 

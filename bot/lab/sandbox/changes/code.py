@@ -17,11 +17,12 @@ from bot.lab.sandbox.model.commits import (
     commit,
     is_default,
     parting,
+    sort_oldest_first,
     tip,
     tip_of,
 )
 from bot.lab.sandbox.model.git import Signature
-from bot.lab.sandbox.model.merging import check_mergeable
+from bot.lab.sandbox.model.merging import check_merge_method, check_mergeable
 from bot.lab.sandbox.model.records import Commit, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid
 from bot.lab.sandbox.model.store import Store
@@ -166,7 +167,7 @@ def rebase(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Cha
     branch = branch_of(item)
     base = tip_of(store, Ref(item.at.repo, branch.into)) or branch.base
     theirs = {
-        path: store.commits[base].files.get(path) for path in changes(store, branch.base, base)
+        path: store.commits[base].tree.get(path) for path in changes(store, branch.base, base)
     }
     moved = replace(item, branch=replace(branch, base=base))
     return push(
@@ -178,6 +179,7 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant, options: MergeOp
     """The base gets what the pull request changes."""
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
+    check_merge_method(store.repositories[item.at.repo], options.method)
     check_mergeable(store, branch_of(item), passes_rules=options.passes_rules)
     *replayed, made = _make_commits(store, Stamp(by.user, now), item, options)
     store = replace(store, commits=store.commits.update({each.sha: each for each in replayed}))
@@ -219,8 +221,7 @@ def _make_commits(store: Store, stamp: Stamp, item: Issue, options: MergeOptions
         sha = store.git.merge(repo, base, head, signed, parents)
         if sha is None:
             raise Refusal(405, "Pull Request has merge conflicts")
-        files = store.git.files(repo, sha)
-        made.append(Commit(sha, parent, repo, into, files, words, stamp, merges=second_parent))
+        made.append(Commit(sha, parent, repo, into, store.git, words, stamp, merges=second_parent))
         parent = sha
     return made
 
@@ -230,8 +231,7 @@ def _list_to_replay(store: Store, head: str, base: str) -> dict[str, str]:
     lacking = ancestry(store, head) - ancestry(store, base)
     if not lacking or any(store.commits[sha].merges for sha in lacking):
         raise Refusal(405, "This branch can't be rebased")
-    oldest_first = sorted(lacking, key=lambda sha: len(ancestry(store, sha)))
-    return {sha: store.commits[sha].message for sha in oldest_first}
+    return {sha: store.commits[sha].message for sha in sort_oldest_first(store, lacking)}
 
 
 def merged(
@@ -258,4 +258,4 @@ def brought(store: Store, item: Issue) -> Files:
     """What the pull request changes."""
     branch = branch_of(item)
     touched = changes(store, branch.base, branch.head)
-    return {path: store.commits[branch.head].files.get(path) for path in touched}
+    return {path: store.commits[branch.head].tree.get(path) for path in touched}

@@ -98,8 +98,8 @@ def _show_files(call: Call, variables: dict[str, str]) -> Outcome:
     for name in variables.keys() - {"owner", "name"}:
         ref, _, path = variables[name].partition(":")
         commit = found(call.listed, repo, ref)
-        content = commit.files.get(path) if commit else None
-        files[name] = None if content is None else _describe_blob(content)
+        entry = commit.tree.get(path) if commit else None
+        files[name] = None if entry is None or entry.is_submodule else _describe_blob(entry.content)
     return Outcome(200, {"data": {"repository": dict(sorted(files.items()))}})
 
 

@@ -5,7 +5,13 @@ from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.code import MergeOptions, merge_pull
 from bot.lab.sandbox.endpoints.issues import pull_at
 from bot.lab.sandbox.model.commits import found, tip_of
-from bot.lab.sandbox.model.merging import check_plan, conflicts, has_just_moved, required_in
+from bot.lab.sandbox.model.merging import (
+    check_merge_method,
+    check_plan,
+    conflicts,
+    has_just_moved,
+    required_in,
+)
 from bot.lab.sandbox.model.records import MERGE_METHODS, Ref
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
@@ -49,8 +55,7 @@ def merge(call: Call) -> Outcome:
         raise Refusal(405, "Pull Request is not mergeable")
     if call.body.get("sha") not in (None, branch.head):
         raise Refusal(409, "Head branch was modified. Review and try the merge again.")
-    if method not in call.repo.merge_methods:
-        raise Refusal(405, f"The method {method} is not allowed on this repository.")
+    check_merge_method(call.repo, method)
     is_linear = call.repo.needs_linear_history and branch.into == call.repo.default_branch
     if method == "merge" and is_linear:
         raise Refusal(405, "This branch must not contain merge commits.")

@@ -3,6 +3,7 @@
 import hashlib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
+from graphlib import TopologicalSorter
 from typing import Literal
 
 from immutables import Map
@@ -11,10 +12,11 @@ from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.records import Commit, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import unfit
 from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.model.tree import Entry, Mode, Tree
 from bot.vocabulary import IssueId, RepoId
 
-Files = Mapping[str, bytes | None]
-"""New contents by path; None removes a file."""
+Files = Mapping[str, bytes | Entry | None]
+"""New contents or whole entries by path; None removes a file."""
 Status = Literal["added", "modified", "removed"]
 
 
@@ -32,31 +34,38 @@ class Draft:
 
 
 def commit(store: Store, author: Stamp, draft: Draft) -> tuple[Store, Commit]:
-    before = store.commits.get(draft.parent or "")
-    files = Map() if before is None else before.files
-    for path, content in draft.files.items():
-        if content is not None:
-            files = files.set(path, content)
-        elif path in files:
-            files = files.delete(path)
+    tree = read_tree(store, draft.parent)
+    entries = {path: _build_entry(new, tree.get(path)) for path, new in draft.files.items()}
+    for path, entry in entries.items():
+        if entry is not None:
+            tree = tree.set(path, entry)
+        elif path in tree:
+            tree = tree.delete(path)
     sha = sha_of(draft.seed)
     if store.git is not None:
         signed = Signature(store.users[author.by].login, author.at, draft.message)
-        sha = store.git.commit(draft.repo, draft.parent, draft.files, signed)
+        sha = store.git.commit(draft.repo, draft.parent, entries, signed)
     made = Commit(
-        sha, draft.parent, draft.repo, draft.branch, files, draft.message, author, draft.pull
+        sha, draft.parent, draft.repo, draft.branch, tree, draft.message, author, draft.pull
     )
     return replace(store, commits=store.commits.set(sha, made)), made
 
 
+def _build_entry(new: bytes | Entry | None, old: Entry | None) -> Entry | None:
+    if not isinstance(new, bytes):
+        return new
+    is_executable = old is not None and old.mode is Mode.EXECUTABLE
+    return Entry(new, Mode.EXECUTABLE if is_executable else Mode.FILE)
+
+
+def read_tree(store: Store, sha: str | None) -> Tree:
+    """Return the tree of a commit. It is empty if the store does not hold the commit."""
+    known = store.commits.get(sha or "")
+    return Map() if known is None else known.tree
+
+
 def sha_of(seed: str) -> str:
     return hashlib.sha1(seed.encode(), usedforsecurity=False).hexdigest()
-
-
-def blob(content: bytes) -> str:
-    """The id that git gives to a file with this content."""
-    text = f"blob {len(content)}\0".encode() + content
-    return hashlib.sha1(text, usedforsecurity=False).hexdigest()
 
 
 def tip(store: Store, repo: RepoId) -> str:
@@ -97,6 +106,12 @@ def ancestry(store: Store, sha: str) -> set[str]:
     return seen
 
 
+def sort_oldest_first(store: Store, commits: set[str]) -> list[str]:
+    """Sort ``commits`` so that each comes after its parents."""
+    parents = {sha: [*_parents(store, sha)] for sha in sorted(commits)}
+    return [sha for sha in TopologicalSorter(parents).static_order() if sha in commits]
+
+
 def _parents(store: Store, sha: str) -> Iterator[str]:
     known = store.commits.get(sha)
     return filter(None, (known.parent, known.merges) if known else ())
@@ -124,10 +139,8 @@ def found(store: Store, repo: Repository, ref: str) -> Commit | None:
 
 def changes(store: Store, before: str | None, after: str) -> dict[str, Status]:
     """What happened to each file between two commits."""
-    old, new = (
-        known.files if (known := store.commits.get(sha or "")) else Map[str, bytes]()
-        for sha in (before, after)
-    )
+    old = read_tree(store, before)
+    new = read_tree(store, after)
     made: dict[str, Status] = {}
     for path in sorted({*old, *new}):
         if path not in old:

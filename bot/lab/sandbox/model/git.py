@@ -3,9 +3,8 @@
 from collections.abc import Mapping
 from typing import Protocol
 
-from immutables import Map
-
 from bot.frozen import dataclass
+from bot.lab.sandbox.model.tree import Entry, Tree
 from bot.vocabulary import Instant, RepoId
 
 
@@ -20,7 +19,7 @@ class Git(Protocol):
     """It only adds objects, so a change that is refused later leaves no trace. The store has the branches."""
 
     def commit(
-        self, repo: RepoId, parent: str | None, files: Mapping[str, bytes | None], by: Signature
+        self, repo: RepoId, parent: str | None, files: Mapping[str, Entry | None], by: Signature
     ) -> str:
         """The id of a commit that changes these files."""
 
@@ -31,4 +30,7 @@ class Git(Protocol):
 
     def conflicts(self, repo: RepoId, base: str, head: str) -> bool: ...
 
-    def files(self, repo: RepoId, sha: str) -> Map[str, bytes]: ...
+    def read_tree(self, repo: RepoId, sha: str) -> Tree: ...
+
+    def read_blob(self, repo: RepoId, blob: str) -> bytes | None:
+        """Return the content with the id ``blob``, or ``None`` if the repository has none."""

@@ -5,7 +5,7 @@ from typing import Literal
 
 from bot.lab.sandbox.model.check_records import CheckRun, Required
 from bot.lab.sandbox.model.commits import changes, tip_of
-from bot.lab.sandbox.model.records import Branch, Ref
+from bot.lab.sandbox.model.records import Branch, Ref, Repository
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import Instant, RepoId, Visibility
@@ -102,6 +102,12 @@ def has_just_moved(store: Store, sha: str | None, now: Instant) -> bool:
     """Whether this head or base is so new that GitHub has not tried the merge with it yet."""
     commit = store.commits.get(sha or "")
     return commit is not None and 0 <= now - commit.author.at < TRIAL_MERGE
+
+
+def check_merge_method(repo: Repository, method: str) -> None:
+    """Raise Refusal(405) unless ``repo`` allows ``method``."""
+    if method not in repo.merge_methods:
+        raise Refusal(405, f"The method {method} is not allowed on this repository.")
 
 
 def check_mergeable(store: Store, branch: Branch, *, passes_rules: bool = False) -> None:

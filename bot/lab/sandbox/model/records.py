@@ -7,6 +7,8 @@ from typing import Literal
 from immutables import Map
 
 from bot.frozen import dataclass
+from bot.lab.sandbox.model.git import Git
+from bot.lab.sandbox.model.tree import Tree, extract_files
 from bot.vocabulary import (
     CommentId,
     DeliveryId,
@@ -81,20 +83,29 @@ class Repository:
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """``files``: all files with their contents, also unchanged ones. ``pull``: the pull request that brought it.
-
-    ``merges``: its second parent.
-    """
+    """``pull``: the pull request that brought it. ``merges``: its second parent."""
 
     sha: str
     parent: str | None
     repo: RepoId
     branch: str
-    files: Map[str, bytes]
+    source: Tree | Git
+    """Its tree, or the git that has it. Of a long history, few trees are ever read."""
     message: str
     author: Stamp
     pull: IssueId | None = None
     merges: str | None = None
+
+    @property
+    def tree(self) -> Tree:
+        """All its entries, also unchanged ones."""
+        if isinstance(self.source, Map):
+            return self.source
+        return self.source.read_tree(self.repo, self.sha)
+
+    @property
+    def files(self) -> dict[str, bytes]:
+        return extract_files(self.tree)
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,10 @@ from io import StringIO
 from itertools import islice
 from urllib.parse import quote
 
-from bot.lab.sandbox.model.commits import blob, changes
+from bot.lab.sandbox.model.commits import changes, read_tree
 from bot.lab.sandbox.model.records import Repository
 from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.model.tree import Entry
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 
@@ -17,25 +18,32 @@ LONGEST_PATCH = 20_000
 
 def list_changed_files(store: Store, repo: Repository, base: str, head: str) -> list[Json]:
     api, page = api_url(store, repo), web_url(store, repo)
+    before = read_tree(store, base)
+    after = read_tree(store, head)
     files = []
     for path, status in changes(store, base, head).items():
-        old, new = _read_file(store, base, path), _read_file(store, head, path)
+        shown = before[path] if status == "removed" else after[path]
         commit = base if status == "removed" else head
-        entry = {
-            "sha": blob(old if status == "removed" else new),
+        entry: Json = {
+            "sha": shown.sha,
             "filename": path,
             "status": status,
             "blob_url": f"{page}/blob/{commit}/{quote(path)}",
             "raw_url": f"{page}/raw/{commit}/{quote(path)}",
             "contents_url": f"{api}/contents/{quote(path)}?ref={commit}",
         }
-        files.append(entry | _describe_patch(old, new))
+        if shown.is_submodule:
+            entry |= {"blob_url": None, "raw_url": None}
+        patch = _describe_patch(_render_entry(before.get(path)), _render_entry(after.get(path)))
+        files.append(entry | patch)
     return files
 
 
-def _read_file(store: Store, sha: str, path: str) -> bytes:
-    commit = store.commits.get(sha)
-    return commit.files.get(path, b"") if commit else b""
+def _render_entry(entry: Entry | None) -> bytes:
+    """Return the text that a patch compares for ``entry``."""
+    if entry is None:
+        return b""
+    return b"Subproject commit %b\n" % entry.content if entry.is_submodule else entry.content
 
 
 def _describe_patch(old: bytes, new: bytes) -> Json:

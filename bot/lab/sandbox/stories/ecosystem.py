@@ -6,7 +6,7 @@ This file only parses it. ``seed.py`` finds names that do not fit together.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from bot.lab.sandbox.model.records import MAIN
+from bot.lab.sandbox.model.records import MAIN, MERGE_METHODS
 from bot.lab.sandbox.stories.table import Table, each
 from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Permission, RepoName, Visibility
 
@@ -54,6 +54,7 @@ class SeedRepository:
     topics: tuple[str, ...] = ()
     description: str | None = None
     default_branch: str = MAIN
+    merge_methods: tuple[str, ...] = MERGE_METHODS
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,10 +145,13 @@ def _user(login: str, one: Table) -> SeedUser:
 
 def _repository(name: str, one: Table) -> SeedRepository:
     optional = ("roles", "issues", "installed", "fork", "archived", "topics", "description")
-    one.allow(("visibility",), (*optional, "default-branch"))
+    one.allow(("visibility",), (*optional, "default-branch", "merge-methods"))
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.build_mistake(f"{name} is not owner/name")
+    methods = (
+        row.parse_choice(MERGE_METHODS) for row in one["merge-methods"].iter_list("[squash]")
+    )
     roles = one["roles"].iter_mapping("anna: admin")
     return SeedRepository(
         RepoName(owner, short),
@@ -163,6 +167,7 @@ def _repository(name: str, one: Table) -> SeedRepository:
         topics=tuple(row.parse_name() for row in one["topics"].iter_list("[backend]")),
         description=one.maybe("description"),
         default_branch=one.maybe("default-branch") or MAIN,
+        merge_methods=tuple(methods) or MERGE_METHODS,
     )
 
 

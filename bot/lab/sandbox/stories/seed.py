@@ -102,6 +102,7 @@ def _with_repository(store: Store, one: SeedRepository, born: Instant) -> Store:
     repo = Repository(RepoId(fresh), owner.id, one.name.name, one.visibility, born)
     repo = replace(repo, archived=one.archived, fork=one.fork, default_branch=one.default_branch)
     repo = replace(repo, topics=one.topics, description=one.description)
+    repo = replace(repo, merge_methods=one.merge_methods)
     store = store.with_repository(repo)
     roles = store.roles
     for login, role in one.roles.items():

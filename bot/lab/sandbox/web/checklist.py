@@ -57,7 +57,7 @@ class Branch:
 
 def branch_of(store: Store, repo: Repository) -> Branch:
     commit = found(store, repo, repo.default_branch)
-    files = {} if commit is None else dict(commit.files)
+    files = {} if commit is None else commit.files
     items = sorted(store.issues_in(repo.id), key=lambda item: item.at.number)
     names = {run.name for run in store.checks.values() if run.repo == repo.id}
     for statuses in store.statuses.values():

@@ -1,0 +1,88 @@
+"""The commits of the default branch, and comparisons of two commits."""
+
+from bot.lab.sandbox.call import Call, Outcome
+from bot.lab.sandbox.model.commits import ancestry, found, parting, sha_of, sort_oldest_first
+from bot.lab.sandbox.model.records import Commit
+from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.paging import paged
+from bot.lab.sandbox.shapes.diff import list_changed_files
+from bot.lab.sandbox.shapes.json import Json
+from bot.lab.sandbox.shapes.repository import api_url, web_url
+from bot.lab.sandbox.shapes.timestamps import iso
+
+MOST_COMMITS, MOST_FILES = 250, 300
+"""Of a comparison."""
+
+
+def list_commits(call: Call) -> Outcome:
+    """List the commits of the default branch, or those up to ``sha``, the newest first."""
+    commits = []
+    commit = found(call.listed, call.repo, call.query.get("sha", "HEAD"))
+    if commit is None:
+        raise not_found()
+    while commit is not None:
+        commits.append(commit)
+        commit = call.listed.commits.get(commit.parent or "")
+    return paged(call, commits, lambda commit: _describe_commit(call, commit))
+
+
+def compare(call: Call) -> Outcome:
+    """Compare ``BASE...HEAD``: the commits that only the head has, and its changes since the two parted."""
+    store, basehead = call.store, call.args["basehead"]
+    base_name, _, head_name = basehead.partition("...")
+    base, head = (found(store, call.repo, name) for name in (base_name, head_name))
+    if base is None or head is None:
+        raise not_found()
+    of_base, of_head = ancestry(store, base.sha), ancestry(store, head.sha)
+    if of_base.isdisjoint(of_head):
+        raise Refusal(404, f"No common ancestor between {base_name} and {head_name}.")
+    parted = parting(store, head.sha, base.sha)
+    ahead = sort_oldest_first(store, of_head - of_base)
+    behind = len(of_base - of_head)
+    statuses = ("ahead", "diverged") if ahead else ("identical", "behind")
+    page = f"{web_url(store, call.repo)}/compare/{basehead}"
+    comparison = {
+        "url": f"{api_url(store, call.repo)}/compare/{basehead}",
+        "html_url": page,
+        "permalink_url": page,
+        "diff_url": f"{page}.diff",
+        "patch_url": f"{page}.patch",
+        "base_commit": _describe_commit(call, base),
+        "merge_base_commit": _describe_commit(call, found(store, call.repo, parted) or base),
+        "status": statuses[behind > 0],
+        "ahead_by": len(ahead),
+        "behind_by": behind,
+        "total_commits": len(ahead),
+        "commits": [_describe_commit(call, store.commits[sha]) for sha in ahead[-MOST_COMMITS:]],
+        "files": list_changed_files(store, call.repo, parted, head.sha)[:MOST_FILES],
+    }
+    return Outcome(200, comparison)
+
+
+def _describe_commit(call: Call, commit: Commit) -> Json:
+    login = call.store.users[commit.author.by].login
+    email = f"{login}@users.noreply.github.com"
+    person = {"name": login, "email": email, "date": iso(commit.author.at)}
+    api, page = api_url(call.store, call.repo), web_url(call.store, call.repo)
+    tree = sha_of(f"tree/{commit.sha}")
+    return {
+        "sha": commit.sha,
+        "node_id": f"C_{commit.sha}",
+        "url": f"{api}/commits/{commit.sha}",
+        "html_url": f"{page}/commit/{commit.sha}",
+        "comments_url": f"{api}/commits/{commit.sha}/comments",
+        "commit": {
+            "url": f"{api}/git/commits/{commit.sha}",
+            "author": person,
+            "committer": person,
+            "message": commit.message,
+            "comment_count": 0,
+            "tree": {"sha": tree, "url": f"{api}/git/trees/{tree}"},
+        },
+        "author": None,
+        "committer": None,
+        "parents": [
+            {"sha": parent, "url": f"{api}/commits/{parent}"}
+            for parent in filter(None, (commit.parent, commit.merges))
+        ],
+    }

@@ -1,0 +1,45 @@
+"""What a commit has at each path: a file, a symbolic link or a submodule."""
+
+import hashlib
+from enum import StrEnum
+
+from immutables import Map
+
+from bot.frozen import dataclass
+
+
+class Mode(StrEnum):
+    """The kind of an entry, as git writes it."""
+
+    FILE = "100644"
+    EXECUTABLE = "100755"
+    SYMLINK = "120000"
+    SUBMODULE = "160000"
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    content: bytes
+    """The content of a file, the target of a symbolic link, or the id of a submodule's commit."""
+    mode: Mode = Mode.FILE
+
+    @property
+    def is_submodule(self) -> bool:
+        return self.mode is Mode.SUBMODULE
+
+    @property
+    def sha(self) -> str:
+        """The id that git gives to the content. For a submodule, that is its commit."""
+        if self.is_submodule:
+            return self.content.decode()
+        blob = b"blob %d\0%b" % (len(self.content), self.content)
+        return hashlib.sha1(blob, usedforsecurity=False).hexdigest()
+
+
+Tree = Map[str, Entry]
+"""All entries of a commit, by their path."""
+
+
+def extract_files(tree: Tree) -> dict[str, bytes]:
+    """Return the content of each file and symbolic link, by its path."""
+    return {path: entry.content for path, entry in tree.items() if not entry.is_submodule}
