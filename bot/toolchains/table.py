@@ -3,9 +3,11 @@
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
+from bot.toolchains.node.npm import Npm
+from bot.toolchains.submodules import Submodules
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles, Toolchain
 
-TOOLCHAINS: tuple[Toolchain, ...] = ()
+TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
 
 

@@ -1,0 +1,89 @@
+// Lets siblings stand in for packages: `node link.cjs npm` or `node link.cjs pnpm`, in the working tree.
+//
+// Each sibling of stand-ins.json is built and packed in a temporary copy, as for a release. The archives are then
+// installed in place of the pinned packages. Neither the siblings nor the project's tracked files change.
+"use strict";
+
+const { execSync } = require("node:child_process");
+const fs = require("node:fs");
+const os = require("node:os");
+const path = require("node:path");
+
+const standIns = readJson(path.join(__dirname, "stand-ins.json"));
+const archives = new Map();
+
+function readJson(file) {
+  return JSON.parse(fs.readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
+}
+
+// A shell is needed for the batch files of Windows. Commands have only checked names, and paths without spaces.
+function run(folder, command) {
+  console.log(`> ${command}`);
+  execSync(command, { cwd: folder, stdio: "inherit" });
+}
+
+// Return the archive of a stand-in. In a circle of dependencies, the one that is still being built has none.
+function pack(standIn) {
+  if (!archives.has(standIn)) {
+    archives.set(standIn, undefined);
+    const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "ecos-link-"));
+    try {
+      archives.set(standIn, build(standIn, scratch));
+    } finally {
+      fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
+    }
+  }
+  return archives.get(standIn);
+}
+
+function build(standIn, scratch) {
+  const folder = path.join(scratch, "package");
+  fs.cpSync(standIn.folder, folder, { recursive: true, verbatimSymlinks: true });
+  const manifestFile = path.join(folder, "package.json");
+  // A package that is only ever installed from git may lack a name or a version, which an archive needs.
+  const manifest = { name: standIn.name, version: "0.0.0", ...readJson(manifestFile) };
+  fs.rmSync(manifestFile);
+  fs.writeFileSync(manifestFile, JSON.stringify(manifest, null, 2));
+
+  const program = fs.existsSync(path.join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
+  const scripts = manifest.scripts ?? {};
+  if (scripts.build || scripts.prepare || scripts.prepack || program === "pnpm") {
+    const needed = { ...manifest.dependencies, ...manifest.devDependencies, ...manifest.peerDependencies };
+    const others = standIns.filter((other) => other.name in needed && pack(other));
+    install(program, folder, path.join(scratch, "links"), others);
+    if (scripts.build) run(folder, `${program} run build`);
+  }
+  run(folder, `${program} pack --pack-destination ..`);
+  return fs.readFileSync(path.join(scratch, fs.readdirSync(scratch).find((file) => file.endsWith(".tgz"))));
+}
+
+// Install the dependencies of the project in `folder`, with the stand-ins `chosen`. Their files go to `linksFolder`.
+function install(program, folder, linksFolder, chosen) {
+  fs.rmSync(linksFolder, { recursive: true, force: true });
+  fs.mkdirSync(linksFolder, { recursive: true });
+  const prefix = path.relative(folder, linksFolder).replaceAll(path.sep, "/");
+  const links = chosen.map((standIn, index) => {
+    // With the commit in its name, no cache takes an archive for an earlier one.
+    const file = `${prefix}/${index}-${standIn.commit}.tgz`;
+    fs.writeFileSync(path.join(folder, file), pack(standIn));
+    return { ...standIn, file };
+  });
+  (program === "pnpm" ? installWithPnpm : installWithNpm)(folder, links, prefix);
+}
+
+function installWithNpm(folder, links) {
+  const specifiers = links.map((link) => `${link.name}@file:${link.file}`);
+  // --force accepts a version outside the range of a peer dependency.
+  run(folder, ["npm install --no-save --force --no-audit --no-fund", ...specifiers].join(" "));
+  if (links.length === 0) return;
+  // A dependent whose range excludes the stand-in got a copy of its own. Without it, Node finds the stand-in.
+  for (const location of Object.keys(readJson(path.join(folder, "node_modules/.package-lock.json")).packages)) {
+    const link = links.find(({ name }) => location.endsWith(`/node_modules/${name}`));
+    if (link && !location.startsWith("..") && !link.exceptions.includes(location)) {
+      fs.rmSync(path.join(folder, location), { recursive: true, force: true });
+    }
+  }
+}
+
+standIns.forEach(pack);
+install(process.argv[2], process.cwd(), path.join(__dirname, "archives"), standIns);

@@ -1,0 +1,213 @@
+"""The row of npm."""
+
+from collections.abc import Callable, Collection
+
+from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.node.link import is_other_series, plan_script_link
+from bot.toolchains.node.npm_lock import (
+    get_installed_name,
+    get_specifier,
+    moves_only_in_lock,
+    read_entries,
+)
+from bot.toolchains.node.package_json import (
+    MANIFEST,
+    Table,
+    as_table,
+    find_dependency,
+    get_text,
+    has_test_script,
+    list_dependencies,
+    list_members,
+    move_in_manifests,
+    moves_only_in_manifest,
+    parse_json,
+    read_manifest,
+)
+from bot.toolchains.node.specifiers import is_range, read_pinned
+from bot.toolchains.toolchain import (
+    Command,
+    Library,
+    Link,
+    LinkRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    Proposal,
+    Toolchain,
+)
+
+_LOCK_FILES = ("npm-shrinkwrap.json", "package-lock.json")
+"""The lock files, of which npm reads the first that exists."""
+_FILES_OF_OTHER_TOOLS = (
+    *("pnpm-lock.yaml", "pnpm-workspace.yaml"),
+    *("yarn.lock", ".yarnrc.yml", "bun.lock", "bun.lockb"),
+)
+_INSTALL_VERBS = ("ci", "clean-install", "install", "i", "add", "update", "prune", "dedupe")
+_MOVE_OPTIONS = ("--ignore-scripts", "--prefer-online", "--no-audit", "--no-fund")
+
+
+class Npm(Toolchain):
+    """npm, with or without a lock file."""
+
+    name = "npm"
+    manifests = (MANIFEST, *_LOCK_FILES)
+
+    def is_used(self, files: ProjectFiles) -> bool:
+        if MANIFEST not in files.texts:
+            return False
+        if manager := get_text(read_manifest(files), "packageManager"):
+            return manager.startswith("npm@")
+        return _has_lock(files) or not any(name in files.names for name in _FILES_OF_OTHER_TOOLS)
+
+    def propose_commands(
+        self, files: ProjectFiles, has_program: Callable[[str], bool]
+    ) -> Proposal | None:
+        if not (has_program("npm") and has_test_script(read_manifest(files))):
+            return None
+        install = ("npm", "ci") if _has_lock(files) else ("npm", "install", "--no-package-lock")
+        return Proposal(setup=(install,), test=(("npm", "test"),))
+
+    def is_install_command(self, command: Command) -> bool:
+        return (
+            command[:1] in (("npm",), ("npm.cmd",))
+            and "run" not in command
+            and any(word in _INSTALL_VERBS for word in command)
+        )
+
+    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
+        declared = _list_declared(files)
+        locked = [(name, specifier) for _, name, specifier in _list_locked(files)]
+        # A member of the workspace, or a folder, hides a package of the same name.
+        declared_names = {name for name, _ in declared}
+        local_names = {get_text(manifest, "name") for manifest in _read_members(files).values()}
+        candidates = declared + [pair for pair in locked if pair[0] not in declared_names]
+        found = find_dependency(
+            (pair for pair in candidates if pair[0] not in local_names), library
+        )
+        if found is None:
+            return None
+        package, kind = found
+        pinned = (
+            read_pinned(specifier, kind) for name, specifier in locked + declared if name == package
+        )
+        return Pin(self.name, package, kind, next(filter(None, pinned), ""))
+
+    def plan_link(self, request: LinkRequest) -> Link:
+        locked = _list_locked(request.files)
+
+        def list_exceptions(pin: Pin) -> list[str]:
+            return [
+                location
+                for location, name, specifier in locked
+                if name == pin.package and is_other_series(specifier, pin.current)
+            ]
+
+        return plan_script_link("npm", request, list_exceptions)
+
+    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        members = _read_members(files)
+        edits = move_in_manifests(files, members, pin.package, target)
+        if not _has_lock(files):
+            return PinMove(
+                edits, (("npm", "install", *_MOVE_OPTIONS, "--no-package-lock", "--dry-run"),)
+            )
+        options = (*_MOVE_OPTIONS, "--package-lock-only", *_list_format_options(files))
+        if is_commit_id(target):
+            # `npm install` would overlook a new commit on a host that it does not know.
+            # Without an edit, another package chooses the commit, and the project cannot move it.
+            return PinMove(edits, (("npm", "update", *options, pin.package),) if edits else ())
+        update_lock = ("npm", "install", *options)
+        dependents = [
+            member
+            for member, manifest in members.items()
+            if any(
+                name == pin.package and is_range(text) for name, text in list_dependencies(manifest)
+            )
+        ]
+        paths = (MANIFEST, *(f"{member}/{MANIFEST}" for member in dependents))
+        workspaces = [f"--workspace={member}" for member in dependents]
+        exact = f"{pin.package}@{target}"
+        # npm locks a version that is not the newest only if it also writes that version into the manifests.
+        # So git keeps the manifests meanwhile, and the second run gives the lock file their ranges.
+        commands = (
+            ("git", "add", "--", *paths),
+            (
+                *update_lock,
+                "--save",
+                "--save-exact",
+                "--include-workspace-root",
+                *workspaces,
+                exact,
+            ),
+            ("git", "checkout", "--", *paths),
+            update_lock,
+            ("npm", "ls", "--package-lock-only", exact),
+            # Without `resolved`, `npm ci` reads a short list of versions, which is cached apart.
+            ("npm", "cache", "add", "--prefer-online", exact),
+        )
+        return PinMove(edits, commands)
+
+    def moves_only_pins(
+        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
+    ) -> bool:
+        if before.texts.keys() != after.texts.keys() or before.submodules != after.submodules:
+            return False
+        return all(
+            old == after.texts[path] or _moves_only_in_file(path, old, after.texts[path], packages)
+            for path, old in before.texts.items()
+        )
+
+
+def _moves_only_in_file(path: str, before: str, after: str, packages: Collection[str]) -> bool:
+    if path in _LOCK_FILES:
+        return moves_only_in_lock(parse_json(before), parse_json(after), packages)
+    return f"/{path}".endswith(f"/{MANIFEST}") and moves_only_in_manifest(before, after, packages)
+
+
+def _has_lock(files: ProjectFiles) -> bool:
+    return any(name in files.texts for name in _LOCK_FILES)
+
+
+def _read_lock(files: ProjectFiles) -> Table:
+    return parse_json(next((files.texts[name] for name in _LOCK_FILES if name in files.texts), ""))
+
+
+def _read_members(files: ProjectFiles) -> dict[str, Table]:
+    """Return the manifest of each member of the workspace, by its folder."""
+    workspaces = read_manifest(files).get("workspaces")
+    members = list_members(files, as_table(workspaces).get("packages", workspaces))
+    return {member: read_manifest(files, f"{member}/{MANIFEST}") for member in members}
+
+
+def _list_declared(files: ProjectFiles) -> list[tuple[str, str]]:
+    manifests = (read_manifest(files), *_read_members(files).values())
+    return [dependency for manifest in manifests for dependency in list_dependencies(manifest)]
+
+
+def _list_locked(files: ProjectFiles) -> list[tuple[str, str, str]]:
+    """Return the folder, name and specifier of each locked package, beginning with the least nested."""
+    entries = read_entries(_read_lock(files))
+    locations = sorted(
+        filter(get_installed_name, entries), key=lambda path: path.count("node_modules/")
+    )
+    return [
+        (location, get_installed_name(location), get_specifier(location, entries[location]))
+        for location in locations
+    ]
+
+
+def _list_format_options(files: ProjectFiles) -> list[str]:
+    """Return the options that keep the format of the lock file, whatever the user has configured."""
+    lock = _read_lock(files)
+    names_registry = any(
+        "resolved" in entry and is_range(get_specifier(location, entry))
+        for location, entry in read_entries(lock).items()
+    )
+    options = [
+        "--package-lock",
+        f"--omit-lockfile-registry-resolved={str(not names_registry).lower()}",
+    ]
+    if lock.get("lockfileVersion") == 1:
+        options.append("--lockfile-version=1")
+    return options

@@ -1,0 +1,117 @@
+"""The row of git's submodules."""
+
+import re
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+
+from bot.toolchains.git_addresses import parse_git_address
+from bot.toolchains.toolchain import (
+    Command,
+    Library,
+    Link,
+    LinkRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    Proposal,
+    Toolchain,
+)
+from bot.vocabulary import PinKind
+
+_MANIFEST = ".gitmodules"
+_UPDATE = ("git", "submodule", "update", "--init", "--recursive")
+_SETTING_PATTERN = re.compile(
+    r'\s*(?P<key>path|url)\s*=\s*(?:"(?P<quoted>[^"\\]*)"|(?P<plain>[^"\\#;]*))\s*(?:[#;].*)?',
+    re.IGNORECASE,
+)
+_PATH_PATTERN = re.compile(r"\.?\w[\w .+@-]*(?:/\.?\w[\w .+@-]*)*")
+
+
+@dataclass(frozen=True, slots=True)
+class Submodule:
+    """One section of ``.gitmodules``."""
+
+    path: str
+    address: str
+    """The address as it is written. One that begins with ``../`` is relative to the project's own."""
+
+
+def list_submodules(text: str) -> list[Submodule]:
+    """Return the submodules in the text of a ``.gitmodules``."""
+    sections: dict[str, dict[str, str]] = {}
+    settings: dict[str, str] = {}
+    for line in text.removeprefix("\ufeff").splitlines():
+        if header := re.match(r'\s*\[submodule\s+"(.+)"\]', line, re.IGNORECASE):
+            settings = sections.setdefault(header[1], {})
+        elif line.lstrip().startswith("["):
+            settings = {}
+        elif setting := _SETTING_PATTERN.fullmatch(line):
+            settings[setting["key"].lower()] = setting["quoted"] or (setting["plain"] or "").strip()
+    return [
+        Submodule(section["path"], section["url"])
+        for section in sections.values()
+        if section.get("path") and section.get("url")
+    ]
+
+
+class Submodules(Toolchain):
+    """Submodules, each of which pins a commit."""
+
+    name = "submodules"
+    manifests = (_MANIFEST,)
+
+    def is_used(self, files: ProjectFiles) -> bool:
+        return _MANIFEST in files.texts and bool(files.submodules)
+
+    def propose_commands(
+        self, files: ProjectFiles, has_program: Callable[[str], bool]
+    ) -> Proposal | None:
+        return Proposal(setup=(_UPDATE,))
+
+    def is_install_command(self, command: Command) -> bool:
+        return command[:1] == ("git",) and "submodule" in command
+
+    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
+        for submodule in list_submodules(files.texts.get(_MANIFEST, "")):
+            commit = files.submodules.get(submodule.path)
+            is_usable = _PATH_PATTERN.fullmatch(submodule.path)
+            if commit and is_usable and _names_repository(submodule.address, library.repository):
+                return Pin(self.name, submodule.path, PinKind.COMMIT, commit)
+        return None
+
+    def plan_link(self, request: LinkRequest) -> Link:
+        # With the commit in the index, a later `git submodule update` keeps the link.
+        staging = [
+            _build_staging_command(stand_in.pin.package, stand_in.commit)
+            for stand_in in request.stand_ins
+        ]
+        paths = [stand_in.pin.package for stand_in in request.stand_ins]
+        return Link(commands=(*staging, (*_UPDATE, "--checkout", "--force", "--", *paths)))
+
+    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        return PinMove(commands=(_build_staging_command(pin.package, target),))
+
+    def moves_only_pins(
+        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
+    ) -> bool:
+        return (
+            before.texts == after.texts
+            and before.submodules.keys() == after.submodules.keys()
+            and all(
+                path in packages or commit == after.submodules[path]
+                for path, commit in before.submodules.items()
+            )
+        )
+
+
+def _names_repository(address: str, repository: str) -> bool:
+    """Return whether a submodule's address leads to ``repository``. In ``../name``, only the name can be compared."""
+    repository = repository.lower()
+    if parsed := parse_git_address(address):
+        return parsed.repository == repository
+    relative = address.lower().removesuffix("/").removesuffix(".git")
+    return relative in (f"../{repository.partition('/')[2]}", f"../../{repository}")
+
+
+def _build_staging_command(path: str, commit: str) -> Command:
+    return ("git", "update-index", "--cacheinfo", f"160000,{commit},{path}")

@@ -1,0 +1,149 @@
+"""Uses a row as the runner does, on a kit's library and app, which are served as private repositories are."""
+
+import shutil
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+
+from bot.toolchains.table import find_pin, get_toolchain, is_manifest
+from bot.toolchains.toolchain import Library, LinkRequest, Pin, ProjectFiles, StandIn
+from tests.toolchains.kits.kit import Kit, write_files
+
+HOST = "git.example.test"
+"""The host of the repositories. It is never asked, since git rewrites its addresses to folders."""
+
+
+class Workbench:
+    """The repositories of the owner ``acme``, and checkouts of the one named ``app``."""
+
+    def __init__(self, kit: Kit, folder: Path) -> None:
+        self.kit = kit
+        self.folder = folder
+        self.origins = folder / "origins"
+        self.checkout_count = 0
+        settings = {
+            f"url.{self.origins.as_uri()}/.insteadOf": f"https://{HOST}/acme/",
+            "protocol.file.allow": "always",
+            "user.name": "Ada",
+            "user.email": "ada@example.test",
+            "commit.gpgsign": "false",
+        }
+        kit.environment["GIT_CONFIG_PARAMETERS"] = " ".join(
+            f"'{key}={value}'" for key, value in settings.items()
+        )
+
+    def locate(self, name: str) -> Path:
+        """Return the folder of the repository ``name``, which is created if it is new."""
+        folder = self.origins / f"{name}.git"
+        if not folder.exists():
+            folder.mkdir(parents=True)
+            self.kit.run(folder, "git", "init", "--initial-branch=main")
+        return folder
+
+    def commit(self, name: str, files: Mapping[str, str]) -> str:
+        folder = self.locate(name)
+        write_files(folder, files)
+        self.kit.run(folder, "git", "add", "--all")
+        self.kit.run(folder, "git", "commit", "--allow-empty", "--message=Change")
+        return self.kit.run(folder, "git", "rev-parse", "HEAD").strip()
+
+    def seed_library(self) -> str:
+        """Commit and release the kit's library, and return its commit."""
+        self.kit.write_library(self.locate("lib"))
+        commit = self.commit("lib", {})
+        self.kit.release(self.locate("lib"))
+        return commit
+
+    def seed(self) -> None:
+        """Commit the kit's library, and its app, which already uses what the library still lacks."""
+        commit = self.seed_library()
+        self.kit.write_app(self.locate("app"), f"https://{HOST}/acme/lib.git", commit)
+        self.commit("app", self.kit.app_change)
+
+    def read_files(self, folder: Path) -> ProjectFiles:
+        """Return the files that are in the index of ``folder``."""
+        names = set()
+        texts = {}
+        submodules = {}
+        for line in self.kit.run(folder, "git", "ls-files", "--stage").splitlines():
+            mode, commit, _, path = line.split(maxsplit=3)
+            names.add(path.partition("/")[0])
+            if mode == "160000":
+                submodules[path] = commit
+            elif is_manifest(path):
+                texts[path] = (folder / path).read_bytes().decode()
+        return ProjectFiles(names, texts, submodules)
+
+    def read_library(self, name: str) -> Library:
+        return Library(f"acme/{name}", self.read_files(self.locate(name)))
+
+    def find_pin(self, name: str = "lib") -> Pin:
+        pin = find_pin(self.read_files(self.locate("app")), self.read_library(name))
+        assert pin is not None
+        return pin
+
+    def check_out(self) -> Path:
+        self.checkout_count += 1
+        tree = self.folder / f"checkout {self.checkout_count}" / "app"
+        self.kit.run(self.folder, "git", "clone", f"https://{HOST}/acme/app.git", str(tree))
+        return tree
+
+    def test_with_link(self, *names: str, tree: Path | None = None) -> Path:
+        """Set up and test the app with the newest commits of the libraries ``names``, and return its checkout."""
+        tree = tree or self.check_out()
+        stand_ins = []
+        for name in names:
+            sibling = tree.parent / name
+            shutil.rmtree(sibling, ignore_errors=True)
+            shutil.copytree(self.locate(name), sibling, ignore=shutil.ignore_patterns(".git"))
+            commit = self.kit.run(self.locate(name), "git", "rev-parse", "HEAD").strip()
+            stand_ins.append(StandIn(self.find_pin(name), self.read_library(name), sibling, commit))
+        row = get_toolchain(stand_ins[0].pin.toolchain)
+        link = row.plan_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins))
+        write_files(tree, link.files)
+        setup = self.kit.setup
+        installs = [index for index, command in enumerate(setup) if row.is_install_command(command)]
+        position = installs[-1] + 1 if installs else len(setup)
+        environment = self.kit.environment
+        self.kit.environment = environment | dict(link.variables)
+        try:
+            for command in (*setup[:position], *link.commands, *setup[position:], *self.kit.test):
+                self.kit.run(tree, *command)
+        finally:
+            self.kit.environment = environment
+        assert self.kit.run(tree, "git", "status", "--porcelain", "--ignore-submodules") == ""
+        return tree
+
+    def move(self, target: str, name: str = "lib") -> tuple[ProjectFiles, ProjectFiles]:
+        """Move the app's pin and commit that. Return the files that differ, as the guard gets them."""
+        tree = self.check_out()
+        pin = self.find_pin(name)
+        before = self.read_files(tree)
+        move = get_toolchain(pin.toolchain).plan_move(before, pin, target)
+        write_files(tree, move.edits)
+        for command in move.commands:
+            self.kit.run(tree, *command)
+        self.kit.run(tree, "git", "add", "--all")
+        self.kit.run(tree, "git", "commit", "--message=Move the pin")
+        self.kit.run(self.locate("app"), "git", "pull", "--no-recurse-submodules", str(tree))
+        after = self.read_files(tree)
+        assert after.names == before.names
+        assert not any(self.origins.name in text for text in after.texts.values())
+        same = {path for path, text in before.texts.items() if after.texts.get(path) == text}
+        same.discard(".gitmodules")
+        return tuple(
+            replace(files, texts={path: files.texts[path] for path in files.texts.keys() - same})
+            for files in (before, after)
+        )
+
+    def move_and_test(self, target: str, name: str = "lib") -> tuple[ProjectFiles, ProjectFiles]:
+        """Move the pin. It must reach ``target``, pass the guard, and pass the tests in a fresh checkout."""
+        before, after = self.move(target, name)
+        pin = self.find_pin(name)
+        assert target.startswith(pin.current)
+        assert get_toolchain(pin.toolchain).moves_only_pins(before, after, [pin.package])
+        tree = self.check_out()
+        for command in (*self.kit.setup, *self.kit.test):
+            self.kit.run(tree, *command)
+        assert self.kit.run(tree, "git", "status", "--porcelain") == ""
+        return before, after

@@ -1,0 +1,226 @@
+"""The harder links and moves of Node's package managers, with the real tools."""
+
+import json
+import shutil
+
+import pytest
+
+from tests.toolchains.kits.kit import write_files
+from tests.toolchains.kits.npm import APP_TEST, DOUBLE, HALF, NpmKit, format_manifest
+from tests.toolchains.rows_harness import HOST, Workbench
+
+USES_HALF = "require('assert').equal(require('{}').half(4), 2);\n"
+
+
+@pytest.fixture(params=[NpmKit])
+def bench(request, tmp_path):
+    with request.param(tmp_path / "kit") as kit:
+        bench = Workbench(kit, tmp_path)
+        bench.first_commit = bench.seed_library()
+        yield bench
+
+
+def publish(bench, name, version, code="", **fields):
+    code = code or f"exports.version = '{version}';\n"
+    files = {"package.json": format_manifest(name, version, **fields), "index.js": code}
+    bench.kit.registry.publish(files)
+
+
+def seed_app(bench, test, files=None, options=(), **fields):
+    app = bench.locate("app")
+    write_files(app, {"package.json": format_manifest("app", **fields), "test.js": test})
+    write_files(app, {".gitignore": "node_modules\n", **(files or {})})
+    bench.kit.run(app, *bench.kit.write_lock, *options)
+    bench.commit("app", {})
+
+
+def expect_version(name, version):
+    return f"require('assert').equal(require('{name}').version, '{version}');\n"
+
+
+@pytest.mark.long
+def test_link_builds_a_library_of_a_lower_version_with_new_dependencies_and_sees_its_next_commit(
+    bench,
+):
+    publish(bench, "other", "1.0.0")
+    test = USES_HALF.format("lib") + expect_version("other", "1.0.0")
+    seed_app(bench, test, dependencies={"lib": "^1.0.0", "other": "^1.0.0"})
+    publish(bench, "other", "1.5.0")
+    publish(bench, "divide", "1.0.0", "module.exports = (a, b) => a / b;\n")
+    publish(bench, "compiler", "1.0.0", "require('fs').copyFileSync('source.txt', 'built.js');\n")
+    manifest = format_manifest(
+        "lib",
+        "0.9.0",
+        main="built.js",
+        files=["built.js"],
+        scripts={"build": "node build.js"},
+        dependencies={"divide": "^1.0.0"},
+        devDependencies={"compiler": "^1.0.0"},
+    )
+    source = "exports.half = (number) => require('divide')(number, 2);\n"
+    bench.commit(
+        "lib", {"package.json": manifest, "build.js": "require('compiler');", "source.txt": source}
+    )
+
+    tree = bench.test_with_link("lib")
+
+    assert not (tree.parent / "lib" / "built.js").exists()
+    bench.commit("lib", {"source.txt": f"{source}exports.version = 'next';\n"})
+    shutil.rmtree(tree / "node_modules")
+    bench.test_with_link("lib", tree=tree)
+    bench.kit.run(tree, "node", "--eval", expect_version("lib", "next"))
+
+
+@pytest.mark.long
+def test_link_reaches_a_transitive_dependency_but_leaves_another_major_version_alone(bench):
+    publish(bench, "lib", "0.1.0")
+    reexport = "module.exports = require('lib');\n"
+    publish(bench, "middle", "1.0.0", reexport, dependencies={"lib": "^1.0.0"})
+    publish(bench, "old", "1.0.0", reexport, dependencies={"lib": "^0.1.0"})
+    test = USES_HALF.format("middle") + expect_version("old", "0.1.0")
+    seed_app(bench, test, dependencies={"middle": "^1.0.0", "old": "^1.0.0"})
+    bench.commit("lib", bench.kit.build_library_files("2.0.0", HALF))
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_link_builds_one_stand_in_with_another(bench):
+    dependencies = {"lib": "^1.0.0"}
+    publish(bench, "@acme/middle", "1.0.0", dependencies=dependencies)
+    test = USES_HALF.format("@acme/middle")
+    seed_app(bench, test, dependencies={"@acme/middle": "^1.0.0"})
+    bench.commit("lib", bench.kit.build_library_files("2.0.0", HALF))
+    manifest = format_manifest(
+        "@acme/middle", dependencies=dependencies, scripts={"prepare": "node check.js"}
+    )
+    files = {
+        "package.json": manifest,
+        "check.js": USES_HALF.format("lib"),
+        "index.js": "module.exports = require('lib');",
+    }
+    bench.commit("middle", files)
+
+    bench.test_with_link("middle", "lib")
+
+
+@pytest.mark.long
+def test_move_locks_the_target_and_what_it_needs_and_keeps_the_rest(bench):
+    for name in ("other", "shared", "dropped", "steady"):
+        publish(bench, name, "1.0.0")
+    needs = {"shared": "^1.0.0", "steady": "^1.0.0"}
+    publish(bench, "lib", "1.0.1", DOUBLE, dependencies=needs | {"dropped": "^1.0.0"})
+    test = (
+        USES_HALF.format("lib")
+        + expect_version("other", "1.0.0")
+        + expect_version("steady", "1.0.0")
+    )
+    dependencies = {"other": "^1.0.0", "lib": ">=1.0 <2", **needs}
+    manifest = (
+        format_manifest("app", dependencies=dependencies).replace("  ", "\t").replace("\n", "\r\n")
+    )
+    seed_app(bench, test, {"package.json": manifest})
+    for name in ("other", "shared", "added", "steady"):
+        publish(bench, name, "1.5.0")
+    publish(
+        bench, "lib", "1.1.0", HALF, dependencies=needs | {"shared": "^1.5.0", "added": "^1.0.0"}
+    )
+    publish(bench, "lib", "1.2.0")
+
+    before, after = bench.move_and_test("1.1.0")
+
+    assert after.texts["package.json"] == before.texts["package.json"].replace(">=1.0 ", ">=1.1.0 ")
+
+
+@pytest.mark.long
+def test_move_beyond_an_upper_bound_fails(bench):
+    seed_app(bench, APP_TEST, dependencies={"lib": ">=1.0.0 <1.1.0"})
+    publish(bench, "lib", "1.1.0")
+
+    with pytest.raises(AssertionError, match="failed"):
+        bench.move("1.1.0")
+
+
+@pytest.mark.long
+def test_move_of_a_transitive_dependency_changes_only_the_lock_file(bench):
+    publish(
+        bench, "middle", "1.0.0", "module.exports = require('lib');", dependencies={"lib": "^1.0.0"}
+    )
+    seed_app(bench, USES_HALF.format("middle"), dependencies={"middle": "^1.0.0"})
+    publish(bench, "lib", "1.1.0", HALF)
+    publish(bench, "lib", "1.2.0")
+    publish(bench, "lib", "2.0.0")
+
+    with pytest.raises(AssertionError, match="failed"):
+        bench.move("2.0.0")
+    _, after = bench.move_and_test("1.1.0")
+
+    assert "package.json" not in after.texts
+
+
+@pytest.mark.long
+def test_members_of_a_workspace_get_the_link_and_the_move(bench):
+    files = {"pnpm-workspace.yaml": "packages:\n  - packages/*\n"}
+    for name, specifier in (("a", "^1.0.0"), ("b", "1.0.0")):
+        files[f"packages/{name}/package.json"] = format_manifest(
+            name, dependencies={"lib": specifier}
+        )
+        files[f"packages/{name}/index.js"] = USES_HALF.format("lib")
+    seed_app(
+        bench, "require('./packages/a'); require('./packages/b');", files, workspaces=["packages/*"]
+    )
+    bench.commit("lib", bench.kit.library_change)
+
+    bench.test_with_link("lib")
+
+    publish(bench, "lib", "1.1.0", HALF)
+    publish(bench, "lib", "1.2.0")
+    _, after = bench.move_and_test("1.1.0")
+    assert json.loads(after.texts["packages/b/package.json"])["dependencies"] == {"lib": "1.1.0"}
+
+
+@pytest.mark.long
+def test_git_pin_on_a_branch_under_another_name_moves_without_running_scripts(bench):
+    seed_app(
+        bench,
+        USES_HALF.format("maths"),
+        dependencies={"maths": f"git+https://{HOST}/acme/lib.git#main"},
+    )
+    assert bench.find_pin().current == bench.first_commit
+    bench.commit("lib", {"index.js": HALF})
+    bench.test_with_link("lib")
+    publish(bench, "added", "1.0.0")
+    manifest = format_manifest(
+        "lib", scripts={"prepare": "exit 1"}, dependencies={"added": "^1.0.0"}
+    )
+    commit = bench.commit("lib", {"package.json": manifest})
+
+    bench.kit.setup = ()
+    bench.kit.test = ()
+    bench.move_and_test(commit)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("bench", [NpmKit], indirect=True)
+@pytest.mark.parametrize(
+    "option",
+    [
+        "--lockfile-version=1",
+        "--lockfile-version=2",
+        "--omit-lockfile-registry-resolved",
+        "--no-package-lock",
+    ],
+)
+def test_npm_links_and_moves_with_each_format_of_the_lock_file_or_none(bench, option):
+    if option == "--no-package-lock":
+        bench.kit.write_lock = ("npm", "install")
+        bench.kit.setup = (("npm", "install", option),)
+    seed_app(bench, USES_HALF.format("lib"), options=[option], dependencies={"lib": "^1.0.0"})
+    bench.commit("lib", bench.kit.library_change)
+    bench.test_with_link("lib")
+    publish(bench, "added", "1.0.0")
+    publish(bench, "lib", "1.1.0", HALF, dependencies={"added": "^1.0.0"})
+
+    before, after = bench.move_and_test("1.1.0")
+
+    assert ("resolved" in str(after.texts)) == ("resolved" in str(before.texts))
