@@ -2,11 +2,19 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeVar
 
 from bot.features.claims.repairs.rows import FailedCheck, ReviewRow, format_comment_location
-from bot.features.claims.tools.arguments import ContextEntry, ContextReport, PullEntry
+from bot.features.claims.tools.arguments import (
+    BlockerEntry,
+    ContextEntry,
+    ContextReport,
+    EarlierWorkEntry,
+    PullEntry,
+)
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
+from bot.runner.prompt_noise import NoiseFilter, remove_footers
 from bot.system.terminal import substitute_program_name
 
 Entry = TypeVar("Entry")
@@ -64,6 +72,14 @@ _DEPENDENCY_CHANGED_SECTION = """\
 
 A pull request that this one was built on has a new commit. Make the work here fit it.
 """
+_JOINED_BLOCKERS_REMARK = """\
+An issue that has joined a pull request is finished, and waits only for the merge. Build on its work.
+"""
+_EARLIER_WORK_LABELS = {
+    "summary": "Summary of",
+    "note": "Note on",
+    "repair": "Summary of a repair of",
+}
 _CONFLICTS_SECTION = """\
 ## Conflicts
 
@@ -110,19 +126,16 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         begins=SUMMARY_START_MARKER,
         ends=SUMMARY_END_MARKER,
     )
+    noise = NoiseFilter()
     return "\n".join(
         (
             task,
-            *_render_issue_section(context),
+            "## The issue\n",
+            *_quote_issue(context, noise),
             *_render_workspace_sections(situation),
-            *_render_context_sections(context),
+            *_render_context_sections(context, noise),
         )
     )
-
-
-def _render_issue_section(context: ContextReport) -> Iterator[str]:
-    yield "## The issue\n"
-    yield from _quote_texts(context.get("title"), context.get("text"), is_cut=context.get("cut"))
 
 
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
@@ -143,7 +156,8 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield _format_block_quote(situation.output)
 
 
-def _render_context_sections(context: ContextReport) -> Iterator[str]:
+def _render_context_sections(context: ContextReport, noise: NoiseFilter) -> Iterator[str]:
+    render_issue = partial(_render_issue, noise=noise)
     yield from _render_section("Failed checks", context.get("failed_checks"), _render_failed_check)
     yield from _render_section("Reviews", context.get("reviews"), _render_review)
     yield from _render_section(
@@ -159,18 +173,20 @@ def _render_context_sections(context: ContextReport) -> Iterator[str]:
     yield from _render_section(
         "The other issues of this pull request. The repair may concern any of them",
         context.get("joined_issues"),
-        _render_entry,
+        render_issue,
     )
-    yield from _render_section("What it depends on", context.get("blockers"), _render_entry)
+    yield from _render_blockers_section(context)
     yield from _render_section(
-        "The plan that it belongs to (not your task)", context.get("plan"), _render_entry
+        "The plan that it belongs to (not your task)", context.get("plan"), render_issue
     )
     yield from _render_section(
         "Maintainers' comments on that plan, the newest first. Keep to what they decide",
         context.get("plan_comments"),
         _render_entry,
     )
-    yield from _render_section("Pull requests", context.get("pull_requests"), _render_pull)
+    yield from _render_section(
+        "Pull requests", context.get("pull_requests"), partial(_render_pull, noise=noise)
+    )
     yield from _render_section("Notes of sessions", context.get("session_notes"), _render_entry)
     if context.get("left_out"):
         yield f"Some entries were left out. `ecos context '{context['item']}' --size 100000` may show more.\n"
@@ -210,20 +226,85 @@ def _render_review(review: ReviewRow) -> Iterator[str]:
         pull and f"on {pull}",
     )
     location = format_comment_location(review) if review.get("path") else None
-    yield from _quote_texts(
-        location, review.get("hunk"), review.get("text"), is_cut=review.get("cut")
-    )
+    text = remove_footers(review.get("text") or "")
+    yield from _quote_texts(location, review.get("hunk"), text, is_cut=review.get("cut"))
 
 
-def _render_pull(pull: PullEntry) -> Iterator[str]:
-    reasons = ", ".join(pull.get("needs_repair") or ())
-    yield from _render_entry(pull, reasons and f"needs repair: {reasons}")
+def _render_blockers_section(context: ContextReport) -> Iterator[str]:
+    """Yield each blocker with the summary and notes of its workers, and then the repairs of their pull requests."""
+    blockers = context.get("blockers")
+    if not blockers:
+        return
+    earlier_work = context.get("earlier_work", [])
+    yield "## What it depends on\n"
+    if any("joined_pull_requests" in blocker for blocker in blockers):
+        yield _JOINED_BLOCKERS_REMARK
+    shown_issues = {issue.get("item") for issue in context.get("joined_issues", ())}
+    for blocker in blockers:
+        name = blocker.get("item")
+        own_work = [entry for entry in earlier_work if entry["on"] == name]
+        yield from _render_blocker(blocker, own_work, with_title=name not in shown_issues)
+    names = {blocker.get("item") for blocker in blockers}
+    for entry in earlier_work:
+        if entry["on"] not in names:
+            yield from _render_earlier_work(entry)
 
 
-def _render_entry(entry: ContextEntry, remark: str = "") -> Iterator[str]:
-    """Yield an item, a comment, a question or a note. ``remark`` ends its heading."""
-    pull = entry.get("pull_request")
+def _render_blocker(
+    blocker: BlockerEntry, earlier_work: Sequence[EarlierWorkEntry], *, with_title: bool
+) -> Iterator[str]:
+    joined_pulls = " and ".join(blocker.get("joined_pull_requests", ()))
+    pull = blocker.get("pull_request")
     yield _format_entry_heading(
+        blocker.get("item"),
+        f"joined {joined_pulls}" if joined_pulls else blocker.get("state"),
+        blocker.get("by"),
+        blocker.get("origin"),
+        pull and f"finished by {pull}",
+    )
+    title = blocker.get("title") if with_title else None
+    yield from _quote_texts(title, blocker.get("text"), is_cut=blocker.get("cut"))
+    for entry in earlier_work:
+        yield from _render_earlier_work(entry)
+    note = blocker.get("last_note")
+    if note and not any(entry["kind"] == "note" for entry in earlier_work):
+        yield _format_entry_heading("Its last note", note.get("by"), note.get("origin"))
+        yield from _quote_texts(note.get("text"), is_cut=note.get("cut"))
+
+
+def _render_earlier_work(entry: EarlierWorkEntry) -> Iterator[str]:
+    label = _EARLIER_WORK_LABELS.get(entry["kind"], entry["kind"])
+    yield _format_entry_heading(f"{label} {entry['on']}", entry.get("by"), entry.get("origin"))
+    yield from _quote_texts(entry.get("text"), is_cut=entry.get("cut"))
+
+
+def _render_pull(pull: PullEntry, noise: NoiseFilter) -> Iterator[str]:
+    reasons = ", ".join(pull.get("needs_repair") or ())
+    yield _describe_entry(pull, reasons and f"needs repair: {reasons}")
+    title = None if pull.get("title") in noise.shown_titles else pull.get("title")
+    yield from _quote_texts(title, pull.get("text"), is_cut=pull.get("cut"))
+
+
+def _render_issue(issue: ContextEntry, noise: NoiseFilter) -> Iterator[str]:
+    yield _describe_entry(issue)
+    yield from _quote_issue(issue, noise)
+
+
+def _quote_issue(issue: ContextEntry | ContextReport, noise: NoiseFilter) -> Iterator[str]:
+    description = noise.filter_description(issue.get("text") or "")
+    title = noise.filter_title(issue.get("title") or "", description)
+    yield from _quote_texts(title, description, is_cut=issue.get("cut"))
+
+
+def _render_entry(entry: ContextEntry) -> Iterator[str]:
+    """Yield a comment, a question or a note."""
+    yield _describe_entry(entry)
+    yield from _quote_texts(remove_footers(entry.get("text") or ""), is_cut=entry.get("cut"))
+
+
+def _describe_entry(entry: ContextEntry, remark: str = "") -> str:
+    """Return the heading of an item, a comment, a question or a note. ``remark`` ends it."""
+    return _format_entry_heading(
         entry.get("item"),
         entry.get("on"),  # of a comment on a plan
         entry.get("kind"),  # of a question or a session's note
@@ -231,13 +312,8 @@ def _render_entry(entry: ContextEntry, remark: str = "") -> Iterator[str]:
         entry.get("by"),
         entry.get("origin"),
         entry.get("at"),
-        pull and f"finished by {pull}",
         remark,
     )
-    yield from _quote_texts(entry.get("title"), entry.get("text"), is_cut=entry.get("cut"))
-    if note := entry.get("last_note"):
-        yield "Its last note:\n"
-        yield from _quote_texts(note.get("text"), is_cut=note.get("cut"))
 
 
 def _format_entry_heading(*parts: object) -> str:

@@ -422,3 +422,27 @@ def test_issue_section_is_added_to_the_description_once_and_keeps_human_text(edi
     assert edited in description
     assert count_links(description) == 2
     assert add_issue_section(description, make_job(1), Report(profile="other"), "") == description
+
+
+@pytest.mark.long
+async def test_note_of_an_agent_reaches_the_next_phase_and_its_answer_names_no_end_of_the_claim(
+    machine,
+):
+    lab = machine.lab
+    first, second = lab.open("api", "Add a table"), lab.open("web", "Show the table")
+    plan = lab.open(
+        "api",
+        "Sell things",
+        f"## Phase 1\n- [ ] {first}\n\n## Phase 2 (after phase 1)\n- [ ] {second}",
+    )
+    await lab.stage.rest()
+    await machine.parts.bot.call(TOGETHER, runs.Together(plan))
+
+    tools = 'ecos note "$ECOS_ITEM" "Pass cents" > said.txt; ecos context "$ECOS_ITEM" >> said.txt'
+    await finish(machine, await machine.claim_issue(tools))
+    await finish(machine, await machine.claim_issue("cat > prompt.txt"))
+
+    said = read_file(lab, first, "said.txt")
+    assert "Noted at" in said
+    assert [words for words in ("claim ends", "until", "last seen") if words in said] == []
+    assert "> Pass cents\n" in read_file(lab, second, "prompt.txt")

@@ -39,6 +39,7 @@ from bot.features.claims.tools.arguments import Ready
 
 ToolResult = Mapping[str, Any]
 
+CLAIM_TIME_FIELDS = ("last_seen", "until")
 TITLES_WITHHELD_NOTE = (
     "Titles by people without known triage rights are shown only on a terminal: "
     "an agent may read this."
@@ -89,6 +90,9 @@ def _print_result(
 ) -> None:
     if tool is not claims.NEXT:  # The message of `next` has this warning already.
         warn_if_stale(result.get("stale"))
+    if remote.is_started_by_runner(environment):
+        # The runner renews the claim, so its times would only hurry the agent.
+        result = {name: value for name, value in result.items() if name not in CLAIM_TIME_FIELDS}
     rows = result["ready"] if tool is claims.READY and _is_operator(environment) else []
     if is_stdout_terminal() and tool is claims.READY:
         _fill_withheld_titles(environment, rows)
@@ -272,6 +276,8 @@ def _render_entry(entry: ToolResult) -> Iterator[str]:
         )
     if "pull_request" in entry and "item" in entry and "ok" not in entry:
         yield f"Finished by {entry['pull_request']}"
+    if "joined_pull_requests" in entry:
+        yield f"Joined {' and '.join(entry['joined_pull_requests'])}"
     if "last_note" in entry:
         yield from _render_entry(entry["last_note"])
     if entry.get("hunk"):
@@ -312,7 +318,7 @@ def _format_status(row: ToolResult) -> str:
     fields += [f"token {row['token']}"] if "token" in row else []
     fields += [
         f"{name.replace('_', ' ')} {truncate_to_minute(row[name])}"
-        for name in ("last_seen", "until")
+        for name in CLAIM_TIME_FIELDS
         if name in row
     ]
     return "  ".join(fields)

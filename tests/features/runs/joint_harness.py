@@ -30,9 +30,8 @@ class JointHarness(RunHarness):
     ``issue`` is in the repository ``API``. ``pulls`` has the open pull request of each repository.
     """
 
-    def __init__(self, *, polls=False):
+    def __init__(self, *, polls=False, **more):
         self.polls, self.pulls, self.bodies, self.commits = polls, {}, {}, 0
-        more = {}
         if polls:
             store = build_seeded_store()
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
@@ -59,7 +58,7 @@ class JointHarness(RunHarness):
         """Return the work status of ``issue`` as a string."""
         return build_work_for_readers(self.state, None).get_status(self.id(issue)).value
 
-    def join(self, job, *, reports=True):
+    def join(self, job, *, reports=True, summary="Done."):
         """Push the commit of ``job`` to its repository's shared pull request, opening that if needed, and
         return its name.
 
@@ -92,7 +91,7 @@ class JointHarness(RunHarness):
             delivered = runs.PushedWork(
                 branch=job.joint.branch,
                 commit=f"{self.commits:040x}",
-                summary="Done.",
+                summary=summary,
                 tests=("make",),
             )
             self.end(

@@ -177,6 +177,26 @@ class PullEntry(ContextEntry, PullDetails):
     """A pull request in the result of the tool ``context``. It has details if it is open and closes the issue."""
 
 
+class BlockerEntry(ContextEntry, total=False):
+    """An item that the issue depends on, or finished work within such an item, in the result of ``context``."""
+
+    joined_pull_requests: list[str]
+    """The pull requests of a joint run that have all the work of this open blocker."""
+
+
+class EarlierWorkEntry(TypedDict, total=False):
+    """A summary or a note that a worker on a blocker has left, in the result of the tool ``context``."""
+
+    on: str
+    """The name of the blocker or, for a repair, of its pull request."""
+    kind: str
+    """One of ``summary``, ``note`` and ``repair``. The last is the summary of a repair."""
+    by: str
+    origin: str
+    text: str | None
+    cut: bool
+
+
 class PlanComment(ContextEntry, total=False):
     """A comment that a person with rights wrote on one of the issue's plans."""
 
@@ -204,7 +224,8 @@ class ContextReport(ItemRow, total=False):
     questions: list[QuestionEntry]
     plan: list[ContextEntry]
     plan_comments: list[PlanComment]
-    blockers: list[ContextEntry]
+    blockers: list[BlockerEntry]
+    earlier_work: list[EarlierWorkEntry]
     joined_issues: list[ContextEntry]
     pull_requests: list[PullEntry]
     failed_checks: list[FailedCheck]

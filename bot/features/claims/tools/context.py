@@ -1,7 +1,7 @@
 """Implements the tool ``context``, which collects what a new worker needs to know about an issue, within a size."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
 from typing import cast
@@ -13,7 +13,8 @@ from bot.api.comments import ListedComment, fetch_thread
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.finished_blockers import describe_finished_item
+from bot.features.claims.tools.earlier_work import list_earlier_work
+from bot.features.claims.tools.finished_blockers import describe_blocker_progress, list_blockers
 from bot.features.claims.tools.holds import list_questions_and_answers
 from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.messaging.events.formats import format_timestamp
@@ -21,6 +22,7 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.vocabulary import Instant, IssueId, ItemKind
 from bot.work.graph import find_reachable
+from bot.work.status import WorkModel
 
 MAX_ITEMS_PER_LIST = 20
 """The maximum number of items in the list of blockers and in that of pull requests."""
@@ -32,6 +34,7 @@ SHORTENABLE_LISTS = (
     "plan",
     "plan_comments",
     "blockers",
+    "earlier_work",
     "pull_requests",
     "failed_checks",
     "reviews",
@@ -91,16 +94,18 @@ class _ContextCollector:
     async def describe_items(
         self, list_name: str, items: Iterable[IssueId]
     ) -> list[tools.ContextEntry]:
-        """Return the entries of the first items for the list ``list_name``, and count the rest as left out.
-
-        The entry of a finished blocker also says how it was finished.
-        """
+        """Return the entries of the first items for the list ``list_name``, and count the rest as left out."""
         unique_items = [*dict.fromkeys(items)]
         self.left_out[list_name] = len(unique_items[MAX_ITEMS_PER_LIST:])
-        entries = [await self.describe_item(item) for item in unique_items[:MAX_ITEMS_PER_LIST]]
-        if list_name == "blockers":
-            for entry, item in zip(entries, unique_items, strict=False):
-                entry.update(await describe_finished_item(self.caller, item))
+        return [await self.describe_item(item) for item in unique_items[:MAX_ITEMS_PER_LIST]]
+
+    async def describe_blockers(
+        self, blockers: Sequence[IssueId], work: WorkModel
+    ) -> list[tools.BlockerEntry]:
+        """Return the entries of the first ``blockers``, each with how it was finished or what it has joined."""
+        entries = cast("list[tools.BlockerEntry]", await self.describe_items("blockers", blockers))
+        for entry, blocker in zip(entries, blockers, strict=False):
+            entry.update(await describe_blocker_progress(self.caller, blocker, work))
         return entries
 
     async def list_comments(self, item: IssueId) -> list[tools.ContextEntry]:
@@ -188,10 +193,6 @@ async def build_context_report(
         if end.repo in caller.sees and end in state.items
     ]
     work = caller.build_work_model()
-    dependencies = (
-        dependency.item
-        for dependency in (*work.find_blockers(item), *work.find_direct_dependencies(item))
-    )
     pulls = (end for _, end in visible_links if state.items[end].kind is ItemKind.PULL_REQUEST)
     ancestors = [
         *islice(
@@ -210,6 +211,7 @@ async def build_context_report(
     nearest_plans = [*dict.fromkeys(parents + plans)][:MAX_PLANS]
     issue = await collector.describe_item(item, with_text=True)
     result = cast("tools.ContextReport", {"ok": True, **issue, **caller.describe_status(item)})
+    other_issues: list[IssueId] = []
     if joined_pull := find_joined_pull(item, state):
         other_issues = [other for other in list_pull_members(joined_pull, state) if other != item]
         result["joined_issues"] = [
@@ -218,8 +220,11 @@ async def build_context_report(
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_item(plan, with_text=True) for plan in nearest_plans]
     result["plan_comments"] = await collector.list_plan_comments(nearest_plans)
-    blockers = (*work.list_awaited_items(item), *dependencies)
-    result["blockers"] = await collector.describe_items("blockers", blockers)
+    blockers = list_blockers(item, other_issues, work)
+    result["blockers"] = await collector.describe_blockers(blockers, work)
+    result["earlier_work"], collector.left_out["earlier_work"] = await list_earlier_work(
+        caller, blockers[:MAX_ITEMS_PER_LIST], item.repo, max_chars=params.size // 3
+    )
     pull_entries = await collector.describe_items("pull_requests", pulls)
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
     result["decisions"] = await collector.list_comments(item)

@@ -1,16 +1,21 @@
-"""Describes a finished blocker for the tool ``context``: its last note, and the pull request that closed it."""
+"""Finds an issue's blockers for the tool ``context``, and describes how each was finished, or what it has joined."""
+
+from collections.abc import Sequence
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.features.claims.facts import NOTES
 from bot.features.claims.pull_lookup import fetch_pull_from_github
-from bot.features.claims.tools.arguments import ContextEntry
+from bot.features.claims.tools.arguments import BlockerEntry
 from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_pull, find_merged_closing_pull
+from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemState
+from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.endings import get_end_reason
+from bot.work.plan import find_contained_work
+from bot.work.status import WorkModel
 
 MAX_NOTE_CHARS = 1_000
 """The maximum length of a blocker's note, so that long notes leave room for all blockers.
@@ -19,13 +24,54 @@ The blocker's own context has the rest of the note.
 """
 
 
-async def describe_finished_item(caller: Caller, item: IssueId) -> ContextEntry:
-    """Return the last note of a finished item and the pull request that closed it. An open item gives no fields."""
+def list_blockers(
+    item: IssueId, joined_issues: Sequence[IssueId], work: WorkModel
+) -> list[IssueId]:
+    """List what ``item`` waits for, and then all that it or ``joined_issues`` depend on, even if it is finished.
+
+    The finished and joined issues within those dependencies come last, since they did the work of a sub-plan.
+    """
+    state = work.state
+    dependencies = [
+        dependency.item
+        for issue in (item, *joined_issues)
+        for dependency in (
+            *work.find_blockers(issue),
+            *work.find_own_and_inherited_dependencies(issue),
+        )
+    ]
+    finished_parts = (
+        part
+        for dependency in dict.fromkeys(dependencies)
+        for part in find_contained_work(dependency, work)
+        if part in state.items
+        and state.items[part].kind is ItemKind.ISSUE
+        and is_finished_or_joined(part, state)
+    )
+    blockers = dict.fromkeys((*work.list_awaited_items(item), *dependencies, *finished_parts))
+    return [blocker for blocker in blockers if blocker != item]
+
+
+def is_finished_or_joined(item: IssueId, state: State) -> bool:
+    return get_end_reason(item, state) is not None or find_joined_pull(item, state) is not None
+
+
+async def describe_blocker_progress(caller: Caller, item: IssueId, work: WorkModel) -> BlockerEntry:
+    """Return the fields that say how the blocker ``item`` was finished, or which pull requests it has joined."""
+    if get_end_reason(item, caller.state) is not None:
+        return await _describe_finished_item(caller, item)
+    pulls = [find_joined_pull(piece, caller.state) for piece in work.list_leaf_items(item)]
+    if not pulls or None in pulls:
+        return {}
+    names = {str(caller.format_item_name(pull)) for pull in pulls if pull}
+    return {"joined_pull_requests": sorted(names)}
+
+
+async def _describe_finished_item(caller: Caller, item: IssueId) -> BlockerEntry:
+    """Return the last note of a finished item and the pull request that closed it."""
     state = caller.state
-    fields: ContextEntry = {}
-    if get_end_reason(item, state) is None:
-        return fields
-    pull = _find_pull_of_item(item, state)
+    fields: BlockerEntry = {}
+    pull = find_pull_of_item(item, state)
     if pull is not None and pull.repo in caller.sees and await _is_merged(caller, pull):
         fields["pull_request"] = str(caller.format_item_name(pull))
     for note in reversed(NOTES.of(state).get(item, ())):
@@ -39,7 +85,7 @@ async def describe_finished_item(caller: Caller, item: IssueId) -> ContextEntry:
     return fields
 
 
-def _find_pull_of_item(item: IssueId, state: State) -> IssueId | None:
+def find_pull_of_item(item: IssueId, state: State) -> IssueId | None:
     """Return the pull request that most likely finished ``item``, or None if it has none.
 
     That is a merged one, or else an open one, or else one that a runner reported and ecos has not read yet.

@@ -1,0 +1,108 @@
+"""Collects for the tool ``context`` what the workers on an issue's blockers have left: their notes and summaries."""
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from bot.api.attributed_text import AttributedText
+from bot.api.caller import Caller
+from bot.features.claims.facts import NOTES
+from bot.features.claims.tools.arguments import EarlierWorkEntry
+from bot.features.claims.tools.finished_blockers import find_pull_of_item, is_finished_or_joined
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
+from bot.state.visibility import may_show_code
+from bot.vocabulary import IssueId, RepoId
+
+MAX_NOTES_PER_BLOCKER = 10
+MIN_CUT_TEXT_CHARS = 300
+"""No text is cut below this length to make room for the others."""
+
+
+async def list_earlier_work(
+    caller: Caller, blockers: Iterable[IssueId], reader_repo: RepoId, *, max_chars: int
+) -> tuple[list[EarlierWorkEntry], int]:
+    """Return the summaries and notes of the finished or joined ``blockers``, and how many notes were left out.
+
+    The summaries of repairs of their pull requests come last. The texts share about ``max_chars`` characters.
+    """
+    state = caller.state
+    entries: list[EarlierWorkEntry] = []
+    omitted_notes = 0
+    issues_by_pull: dict[IssueId, list[IssueId]] = {}
+    for blocker in blockers:
+        # These texts describe code, and what an agent reads may end up in a pull request of `reader_repo`.
+        if not may_show_code(state, blocker.repo, reader_repo):
+            continue
+        if not is_finished_or_joined(blocker, state):
+            continue
+        if pull := find_joined_pull(blocker, state) or find_pull_of_item(blocker, state):
+            issues_by_pull.setdefault(pull, []).append(blocker)
+            deliveries = _list_deliveries(caller, [blocker], pull)
+            work = [delivery for delivery in deliveries if not delivery.is_repair]
+            # The last summary also covers what earlier attempts did.
+            entries += [*_describe_summaries(caller, work, "summary", blocker)][-1:]
+        notes = await _list_notes(caller, blocker)
+        entries += notes[-MAX_NOTES_PER_BLOCKER:]
+        omitted_notes += len(notes[:-MAX_NOTES_PER_BLOCKER])
+    for pull, issues in issues_by_pull.items():
+        # A repair is stored with one issue of its pull request, but may change the work of any.
+        deliveries = _list_deliveries(caller, [*issues, *list_pull_members(pull, state)], pull)
+        repairs = [delivery for delivery in deliveries if delivery.is_repair]
+        entries += _describe_summaries(caller, repairs, "repair", pull)
+    _cut_longest_texts(entries, max_chars)
+    return entries, omitted_notes
+
+
+def _list_deliveries(caller: Caller, issues: Iterable[IssueId], pull: IssueId) -> list[Delivery]:
+    """List what runners have pushed to ``pull`` for ``issues``, the oldest of each issue first."""
+    return [
+        delivery
+        for issue in dict.fromkeys(issues)
+        for delivery in RUNNER_DELIVERIES.of(caller.state).get(issue, ())
+        if delivery.pull == pull
+    ]
+
+
+def _describe_summaries(
+    caller: Caller, deliveries: Iterable[Delivery], kind: str, item: IssueId
+) -> Iterator[EarlierWorkEntry]:
+    """Yield an entry on ``item`` for each distinct summary of ``deliveries`` that is not erased."""
+    summaries = (caller.get_stored_text(delivery.summary) for delivery in deliveries)
+    for summary in dict.fromkeys(filter(None, summaries)):
+        passage = AttributedText(summary, by="", origin="agent", readable=True)
+        yield {
+            "on": str(caller.format_item_name(item)),
+            "kind": kind,
+            "origin": passage.origin,
+            "text": passage.get_readable_text(),
+        }
+
+
+async def _list_notes(caller: Caller, blocker: IssueId) -> list[EarlierWorkEntry]:
+    """List the notes on ``blocker`` that are not erased, the oldest first."""
+    entries: list[EarlierWorkEntry] = []
+    for note in NOTES.of(caller.state).get(blocker, ()):
+        if (note_text := caller.get_stored_text(note.text)) is not None:
+            passage = await caller.attribute_text(note_text, note.by, blocker.repo)
+            entries.append(
+                {
+                    "on": str(caller.format_item_name(blocker)),
+                    "kind": "note",
+                    "by": passage.by,
+                    "origin": passage.origin,
+                    "text": passage.get_readable_text(),
+                }
+            )
+    return entries
+
+
+def _cut_longest_texts(entries: Sequence[EarlierWorkEntry], max_chars: int) -> None:
+    """Give each text an equal share of ``max_chars``. What a short text does not need goes to the longer ones."""
+    remaining_chars = max_chars
+    shortest_first = sorted(entries, key=lambda entry: len(entry["text"] or ""))
+    for position, entry in enumerate(shortest_first):
+        text = entry["text"] or ""
+        share = max(remaining_chars // (len(entries) - position), MIN_CUT_TEXT_CHARS)
+        if len(text) > share:
+            entry["text"] = text[:share]
+            entry["cut"] = True
+        remaining_chars -= min(len(text), share)
