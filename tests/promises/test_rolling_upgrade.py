@@ -1,11 +1,7 @@
-"""A Raft group of the last release, as real processes, is upgraded one member at a time while people write."""
+"""A Raft group of an earlier release, as real processes, is upgraded one member at a time while people write."""
 
 import asyncio
-import io
 import json
-import subprocess
-import sys
-import tarfile
 from contextlib import AsyncExitStack
 from pathlib import Path
 
@@ -17,34 +13,17 @@ from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import find_free_address
 from tests.end_to_end.process import (
     FRESH_PROCESS_COMMAND,
-    ROOT,
     EcosProcess,
     ecos,
     run_ecos_serve,
     spawn_ecos,
     wait_until,
 )
+from tests.promises.releases_harness import RELEASED, unpack_release
 
 pytestmark = pytest.mark.anyio
 
-RELEASE = "72cb5ce3"
 MEMBERS = "abc"
-RELEASED = (sys.executable, "-P", "-m", "bot")
-"""With ``PYTHONPATH``, it runs the release."""
-
-
-@pytest.fixture
-def release(tmp_path: Path) -> dict[str, str]:
-    """The variables with which ``RELEASED`` finds its code."""
-    archive = subprocess.run(
-        ["git", "archive", RELEASE, "bot"], cwd=ROOT, capture_output=True, check=False
-    )
-    if archive.returncode:
-        pytest.skip(f"this checkout lacks the commit {RELEASE}")
-    with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
-        files.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        files.extractall(tmp_path / "release")
-    return {"PYTHONPATH": str(tmp_path / "release")}
 
 
 class Group:
@@ -91,9 +70,11 @@ class Group:
 
 
 @pytest.mark.long
+@pytest.mark.parametrize(("commit", "version"), [("72cb5ce3", 7), ("259d1766", 9)])
 async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
-    tmp_path: Path, release: dict[str, str]
+    tmp_path: Path, commit: str, version: int
 ) -> None:
+    release = unpack_release(commit, tmp_path / "release")
     commands = {
         "a": ("/ecos link FLUENCE#20 as uses", "Linked"),
         "b": ("/ecos help mute", "/ecos mute"),
@@ -105,7 +86,7 @@ async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
         for name in MEMBERS:
             await running.enter_async_context(group.stacks[name])
             await group.start(name, old=True)
-        assert await group.versions_when_healthy() == ["(fold 7, rules 7)"] * 3
+        assert await group.versions_when_healthy() == [f"(fold {version}, rules {version})"] * 3
 
         for upgraded, name in enumerate(MEMBERS, 1):
             await group.stacks[name].aclose()

@@ -1,0 +1,30 @@
+"""Unpacks the code of an earlier release from git, so that a test can run it as a process."""
+
+import io
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from tests.end_to_end.process import ROOT
+
+RELEASED = (sys.executable, "-P", "-m", "bot")
+"""With the variables of ``unpack_release``, it runs the release."""
+
+
+def unpack_release(commit: str, folder: Path) -> dict[str, str]:
+    """Unpack a release into ``folder``, and return the variables with which ``RELEASED`` finds its code.
+
+    The test is skipped if the checkout lacks ``commit``.
+    """
+    archive = subprocess.run(
+        ["git", "archive", commit, "bot"], cwd=ROOT, capture_output=True, check=False
+    )
+    if archive.returncode:
+        pytest.skip(f"this checkout lacks the commit {commit}")
+    with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
+        files.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
+        files.extractall(folder)
+    return {"PYTHONPATH": str(folder)}
