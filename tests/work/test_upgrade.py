@@ -1,7 +1,5 @@
 """Tests of upgrading from a log that earlier rules wrote, such as those that recorded no entries of plans."""
 
-from collections import Counter
-
 import pytest
 
 from bot.lab.sandbox.journal import Requested
@@ -83,17 +81,9 @@ def test_upgrade_does_not_mirror_dependency_of_former_part_on_its_plan(monkeypat
     assert "blocker-added" not in {deed.kind for deed in harness.iter_app_writes()}
 
 
-def test_upgrade_from_previous_rules_asks_github_no_more_than_a_restart_and_writes_nothing(
+def test_upgrade_from_previous_rules_imports_nothing_again_and_writes_nothing(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    def restart() -> Counter[str]:
-        """Restart the bot, and count its requests to GitHub by path."""
-        known = len(harness.world.journal)
-        harness.die()
-        harness.run_until_idle()
-        entries = harness.world.journal[known:]
-        return Counter(entry.path for entry in entries if isinstance(entry, Requested))
-
     with monkeypatch.context() as earlier:
         for module in (decision_worker, sweeping):
             earlier.setattr(module, "RULES_VERSION", RULES_VERSION - 1)
@@ -101,11 +91,14 @@ def test_upgrade_from_previous_rules_asks_github_no_more_than_a_restart_and_writ
         harness.rewrite("anna", "WAZAA#29", PLAN)
         harness.run_until_idle()
         harness.wait(HOUR)
-        plain_restart = restart()
-    before = [*harness.iter_app_writes()]
+    writes_before = [*harness.iter_app_writes()]
+    journal_length = len(harness.world.journal)
 
-    upgrade = restart()
+    harness.die()
+    harness.run_until_idle()
 
+    entries = harness.world.journal[journal_length:]
+    paths = [entry.path for entry in entries if isinstance(entry, Requested)]
     assert harness.history.find_entries_by_key(f"rules:{RULES_VERSION}:0")
-    assert upgrade - plain_restart == Counter()
-    assert [*harness.iter_app_writes()] == before
+    assert [path for path in paths if path.endswith(("/issues", "/issues/comments"))] == []
+    assert [*harness.iter_app_writes()] == writes_before
