@@ -17,7 +17,7 @@ from bot.toolchains.toolchain import ProjectFiles, Toolchain
 MAX_CHANGED_PATHS = 100
 """The most files and submodules that the commit may change. Each file takes two requests."""
 MAX_MANIFEST_BYTES = 10_000_000
-"""The greatest size of all manifests and lock files that are read, for each of the two commits."""
+"""The greatest size of the changed manifests and lock files of one toolchain, in each of the two commits."""
 _SUBMODULES = "submodules"
 """The name of the toolchain whose packages are the paths of submodules."""
 
