@@ -4,10 +4,12 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
 from bot.toolchains.node.npm import Npm
+from bot.toolchains.python.pip import Pip
+from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles, Toolchain
 
-TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Npm())
+TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Pip(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
 
 

@@ -24,6 +24,8 @@ class ProjectFiles:
     """The text of each manifest and lock file, by its path. Line ends are as in the repository."""
     submodules: Mapping[str, str] = field(default_factory=dict)
     """The commit of each submodule, by its path."""
+    paths: Collection[str] = ()
+    """The path of each file, at any depth. Only proposals need them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,0 +1,1 @@
+"""The rows uv and pip, and what they share."""

@@ -1,0 +1,82 @@
+"""Plans the link of Python packages, which ``link_script.py`` carries out for both uv and pip."""
+
+import json
+from collections.abc import Collection, Iterable
+from dataclasses import asdict, dataclass
+
+from bot.toolchains.python.requirements import Requirement, list_requirements, parse_version
+from bot.toolchains.toolchain import LINKS_FOLDER, Command, Link, LinkRequest, StandIn
+
+_FOLDER = f"{LINKS_FOLDER}/python"
+
+
+@dataclass(frozen=True, slots=True)
+class PythonEnvironment:
+    """Where a project's packages are installed."""
+
+    python: Command
+    """The command that starts its Python."""
+    uses_uv: bool
+    is_in_tree: bool
+    """Whether the set-up is known to make it in the working tree. If not, the tests may run with any Python."""
+
+
+def plan_python_link(
+    request: LinkRequest,
+    environment: PythonEnvironment,
+    *,
+    requirements: Collection[Requirement],
+    locked: Iterable[tuple[str, str]],
+) -> Link:
+    """Return what links the stand-ins into ``environment``.
+
+    ``requirements`` are those of the project, and ``locked`` has the name and version of each exact pin.
+    """
+    from importlib import resources  # noqa: PLC0415 these take long to import
+
+    from bot.toolchains.python.link_script import LinkPlan, Sibling  # noqa: PLC0415
+
+    pins = {(name, version) for name, version in locked if parse_version(version)}
+    versions = dict(sorted(pins))
+    linked = {stand_in.pin.package for stand_in in request.stand_ins}
+    names = [name for name, _ in pins if name not in linked]
+    plan = LinkPlan(
+        uses_uv=environment.uses_uv,
+        siblings=[
+            Sibling(
+                folder=f"../{stand_in.folder.name}",
+                extras=_list_extras(stand_in, requirements),
+                version=versions.get(stand_in.pin.package, "0.0.0"),
+            )
+            for stand_in in request.stand_ins
+        ],
+        locked=[f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
+        sources=_list_new_git_sources(request, requirements),
+    )
+    script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
+    # The variable also reaches an agent that is written in Python, so it is set only where it is needed.
+    import_path = {"PYTHONPATH": str(request.tree / _FOLDER / "packages")}
+    return Link(
+        files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(asdict(plan))},
+        commands=((*environment.python, f"{_FOLDER}/link.py"),),
+        variables={} if environment.is_in_tree else import_path,
+    )
+
+
+def _list_extras(stand_in: StandIn, requirements: Iterable[Requirement]) -> list[str]:
+    of_stand_in = (item for item in requirements if item.package == stand_in.pin.package)
+    return sorted({extra for requirement in of_stand_in for extra in requirement.extras})
+
+
+def _list_new_git_sources(request: LinkRequest, requirements: Iterable[Requirement]) -> list[str]:
+    """Return the libraries' git sources that the project lacks. A wheel has only the names of such packages."""
+    known = {(item.name, item.wanted) for item in requirements if item.address}
+    sources = {
+        source.name: f"{source.name} @ git+{source.address}@{source.wanted}".removesuffix("@")
+        for stand_in in request.stand_ins
+        for source in list_requirements(
+            "pyproject.toml", stand_in.library.files.texts.get("pyproject.toml", "")
+        )
+        if source.name and source.address and (source.name, source.wanted) not in known
+    }
+    return [line for line in sources.values() if len(line.split()) == 3]

@@ -1,0 +1,269 @@
+"""The row for Python projects without a ``uv.lock``, whose packages pip or ``uv pip`` installs."""
+
+import re
+from collections.abc import Callable, Collection, Sequence
+from pathlib import Path
+
+from bot.system.places import get_venv_python
+from bot.system.terminal import WINDOWS
+from bot.toolchains.python.link import PythonEnvironment, plan_python_link
+from bot.toolchains.python.pytest_command import (
+    PYTEST_SETTINGS_FILES,
+    build_pytest_arguments,
+    has_python_tests,
+)
+from bot.toolchains.python.requirements import (
+    Requirement,
+    changes_only_requirements,
+    get_exact_version,
+    get_list,
+    get_program_name,
+    get_repository,
+    get_table,
+    is_commit,
+    list_requirements,
+    move_requirements,
+    normalize_name,
+    parse_requirement,
+    parse_toml,
+    read_package_name,
+)
+from bot.toolchains.toolchain import (
+    Command,
+    Library,
+    Link,
+    LinkRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    Proposal,
+    Toolchain,
+)
+from bot.vocabulary import PinKind
+
+PYTHON_PROGRAMS = ("python3", "python", "py")
+"""The names under which Python may be installed."""
+_USUAL_PYTHON = "python" if WINDOWS else "python3"
+_PROJECT_MANIFEST = re.compile(
+    r"pyproject\.toml|setup\.(?:py|cfg)|requirements/\w[\w.-]*\.(?:txt|in)"
+    r"|(?:tests?/)?(?:\w[\w.-]*)?(?:requirements|constraints)[\w.-]*\.(?:txt|in)",
+    re.ASCII,
+)
+"""The manifests of the project in the root. Each such path is safe as an argument."""
+_OTHER_LOCK_FILES = ("poetry.lock", "pdm.lock", "Pipfile.lock")
+"""The lock files that a moved pin would leave outdated."""
+_FOLDERS_WITHOUT_PACKAGE = re.compile(
+    r"tests?|docs?|examples?|scripts|tools|utils?|bin|ci|build|dist|benchmarks?|_.*"
+)
+"""The usual ones of the folders that setuptools skips when it looks for a project's package."""
+
+
+class Pip(Toolchain):
+    name = "pip"
+    manifests = (
+        *("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"),
+        *PYTEST_SETTINGS_FILES,
+    )
+
+    def is_used(self, files: ProjectFiles) -> bool:
+        return "uv.lock" not in files.names and (
+            bool(_read_requirements(files)) or has_python_tests(files)
+        )
+
+    def propose_commands(
+        self, files: ProjectFiles, has_program: Callable[[str], bool]
+    ) -> Proposal | None:
+        if not has_python_tests(files):
+            return None
+        python: Command
+        install: Command
+        uses_uv = has_program("uv")
+        if uses_uv:
+            create: Command = ("uv", "venv", "--allow-existing")
+            python = ("uv", "run", "--no-project", "python")
+            install = ("uv", "pip", "install")
+        elif program := next(filter(has_program, PYTHON_PROGRAMS), None):
+            create = (program, "-m", "venv", ".venv")
+            python = (get_venv_python(Path(".venv")).as_posix(),)
+            install = (*python, "-m", "pip", "install")
+        else:
+            return None
+        installations = _list_installations(files, uses_uv=uses_uv)
+        if installations is None:
+            return None
+        setup = [create, *((*install, *arguments) for arguments in installations)]
+        if not uses_uv and any("--group" in arguments for arguments in installations):
+            setup.insert(1, (*install, "--upgrade", "pip"))  # An older one knows no groups.
+        arguments = build_pytest_arguments(files, is_installed=_is_installable(files))
+        return Proposal(setup=tuple(setup), test=((*python, *arguments),))
+
+    def is_install_command(self, command: Command) -> bool:
+        is_pip = re.fullmatch(r"pip[\d.]*", get_program_name(command)) or "pip" in command
+        return bool(is_pip) and not {"install", "sync"}.isdisjoint(command)
+
+    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
+        if any(name in files.names for name in _OTHER_LOCK_FILES):
+            return None
+        name = read_package_name(library.files.texts)
+        if not name or name == read_package_name(files.texts):
+            return None
+        requirements = [item for items in _read_requirements(files).values() for item in items]
+        for item in requirements:
+            is_library = get_repository(item.address) == library.repository.casefold()
+            if is_library and not item.is_in_subfolder and item.package:
+                commit = item.wanted if is_commit(item.wanted) else ""
+                return Pin(self.name, item.package, PinKind.COMMIT, commit)
+        named = [item for item in requirements if item.name == name]
+        sources = get_table(_parse_pyproject(files), "tool", "uv", "sources")
+        if not named or any(item.address for item in named) or name in map(normalize_name, sources):
+            return None
+        version = next(filter(None, map(get_exact_version, named)), "")
+        return Pin(self.name, name, PinKind.RELEASE, version)
+
+    def plan_link(self, request: LinkRequest) -> Link:
+        manifests = _read_requirements(request.files)
+        requirements = [item for items in manifests.values() for item in items]
+        return plan_python_link(
+            request,
+            _find_environment([*filter(self.is_install_command, request.setup)]),
+            requirements=requirements,
+            locked=[(item.name, get_exact_version(item)) for item in requirements],
+        )
+
+    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        edits = {}
+        commands: list[Command] = []
+        # The manifests are the only pins, so pip is asked only where it will say why the move cannot work.
+        try_install = (_USUAL_PYTHON, "-m", "pip", "download", "--no-deps", "--only-binary=:all:")
+        try_install_there = (*try_install, "--dest", ".git/ecos-downloads")
+        for path in _read_requirements(files):
+            text = move_requirements(path, files.texts[path], pin.package, target)
+            if text != files.texts[path]:
+                edits[path] = text
+            if path in edits and "--hash" in text:
+                commands.append((*try_install_there, "--requirement", path))
+            commands += [
+                (*try_install_there, f"{pin.package}=={target},{item.wanted}")
+                for item in list_requirements(path, text)
+                if item.name == pin.package and not item.address and _excludes(item.wanted, target)
+            ]
+        return PinMove(edits, tuple(commands))
+
+    def moves_only_pins(
+        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
+    ) -> bool:
+        return before.texts.keys() == after.texts.keys() and all(
+            changes_only_requirements(path, text, after.texts[path], packages)
+            for path, text in before.texts.items()
+        )
+
+
+def _parse_pyproject(files: ProjectFiles) -> object:
+    return parse_toml(files.texts.get("pyproject.toml", ""))
+
+
+def _read_requirements(files: ProjectFiles) -> dict[str, list[Requirement]]:
+    """Return the requirements of each manifest of the project in the root."""
+    paths = filter(_PROJECT_MANIFEST.fullmatch, sorted(files.texts))
+    return {path: list_requirements(path, files.texts[path]) for path in paths}
+
+
+def _excludes(version_range: str, version: str) -> bool:
+    from packaging.specifiers import SpecifierSet  # noqa: PLC0415 it takes long to import
+
+    try:
+        return not SpecifierSet(version_range).contains(version, prereleases=True)
+    except ValueError:
+        return False
+
+
+def _find_environment(install_commands: Sequence[Command]) -> PythonEnvironment:
+    """Return the environment into which the last of ``install_commands`` installs."""
+    command = install_commands[-1] if install_commands else (_USUAL_PYTHON, "-m", "pip")
+    if get_program_name(command) == "uv":
+        python = ("uv", "run", "--no-project", "python")
+        return PythonEnvironment(python, uses_uv=True, is_in_tree="--system" not in command)
+    if command[0] in ("pip", "pip3"):
+        program: Command = (_USUAL_PYTHON,)
+    elif "pip" in command[1:]:
+        start = command[: command.index("pip", 1)]
+        program = start[:-1] if start[-1] == "-m" else (*start, "python")
+    else:
+        program = (re.sub(r"(?i)pip(?=[^/\\]*$)", "python", command[0]),)
+    is_in_tree = re.match(r"(\./|\{workspace\}/)?\.?\w[\w.-]*[/\\]", program[0]) is not None
+    return PythonEnvironment(program, uses_uv=False, is_in_tree=is_in_tree)
+
+
+def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] | None:
+    """Return the arguments of each ``pip install`` that the tests need, or ``None`` if pip cannot install that."""
+    pyproject = _parse_pyproject(files)
+    project = get_table(pyproject, "project")
+    extra = _choose_test_list(get_table(project, "optional-dependencies"))
+    if extra is None and "pyproject.toml" not in files.names:
+        setup_text = files.texts.get("setup.py", "") + files.texts.get("setup.cfg", "")
+        extra_match = re.search(r"""\b(tests?|testing|dev)["']?\s*[:=][^\]]*?pytest""", setup_text)
+        extra = extra_match[1] if extra_match else None
+    requirement_files = _list_requirement_files(files)
+    from_files = tuple(word for path in requirement_files for word in ("-r", path))
+    from_project: Command = ()
+    if _is_installable(files):
+        from_project = ("-e", f".[{extra}]" if extra else ".")
+    elif uses_uv and project and "dependencies" not in get_list(project.get("dynamic")):
+        from_project = ("-r", "pyproject.toml", *(("--extra", extra) if extra else ()))
+    elif project.get("dependencies") and not from_files:
+        return None
+    if group := _choose_test_list(get_table(pyproject, "dependency-groups")):
+        from_project += ("--group", group)
+    if any("--hash" in files.texts[path] for path in requirement_files):
+        # With hashes, pip takes nothing else in the same command.
+        return [*(("-r", path) for path in requirement_files), (*from_project, "pytest")]
+    return [(*from_files, *from_project, "pytest")]
+
+
+def _choose_test_list(lists: dict[str, object]) -> str | None:
+    """Return the name of the extra or group that has the tests' dependencies."""
+
+    def has_pytest(name: str) -> bool:
+        requirements = (parse_requirement(str(item)) for item in get_list(lists[name]))
+        return any(item and item.name.startswith("pytest") for item in requirements)
+
+    names = [name for name in lists if normalize_name(name)]
+    for_tests = (name for name in names if name in ("test", "tests", "testing"))
+    return next(for_tests, None) or next(filter(has_pytest, names), None)
+
+
+def _list_requirement_files(files: ProjectFiles) -> list[str]:
+    """Return the project's main file of requirements, and the one for its tests or else for its development."""
+
+    def find_file(words: str) -> str | None:
+        pattern = rf"requirements[/_.-]({words})\.txt|({words})[/_-]requirements\.txt"
+        paths = _read_requirements(files)
+        return next((path for path in paths if re.fullmatch(pattern, path)), None)
+
+    main = "requirements.txt" if "requirements.txt" in files.texts else find_file("base|main")
+    return [*filter(None, (main, find_file("tests?|testing") or find_file("dev")))]
+
+
+def _is_installable(files: ProjectFiles) -> bool:
+    """Return whether ``pip install -e .`` can install the project, and tell which files are its package."""
+    pyproject = _parse_pyproject(files)
+    if "setup(" in files.texts.get("setup.py", ""):
+        return True
+    if not read_package_name(files.texts):
+        return False
+    if get_table(pyproject, "tool", "poetry").get("package-mode") is False:
+        return False
+    backend = str(get_table(pyproject, "build-system").get("build-backend", "setuptools"))
+    settings = get_table(pyproject, "tool", "setuptools")
+    if not backend.startswith("setuptools") or {"packages", "py-modules"} & settings.keys():
+        return True
+    if "src" in files.names or "packages" in files.texts.get("setup.cfg", ""):
+        return True
+    folders = {path.split("/")[0] for path in files.paths if "/" in path}
+    packages = [
+        name
+        for name in folders
+        if name.isidentifier() and not _FOLDERS_WITHOUT_PACKAGE.fullmatch(name)
+    ]
+    modules = [name for name in files.names if name.endswith(".py") and name != "conftest.py"]
+    return len(packages or modules) == 1

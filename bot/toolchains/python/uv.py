@@ -1,0 +1,181 @@
+"""The row for Python projects that have a ``uv.lock``."""
+
+import posixpath
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import replace
+
+from bot.toolchains.python.link import PythonEnvironment, plan_python_link
+from bot.toolchains.python.pytest_command import build_pytest_arguments, has_python_tests
+from bot.toolchains.python.requirements import (
+    Requirement,
+    changes_only_requirements,
+    get_list,
+    get_program_name,
+    get_repository,
+    get_table,
+    is_commit,
+    move_requirements,
+    normalize_name,
+    parse_toml,
+    parse_version,
+    read_package_name,
+)
+from bot.toolchains.python.uv_lock import (
+    LockedPackage,
+    changes_only_locked_pins,
+    read_locked_packages,
+)
+from bot.toolchains.toolchain import (
+    Command,
+    Library,
+    Link,
+    LinkRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    Proposal,
+    Toolchain,
+)
+from bot.vocabulary import PinKind
+
+_PROJECT_SOURCE_KINDS = ("editable", "virtual")
+
+
+class Uv(Toolchain):
+    name = "uv"
+    manifests = ("pyproject.toml", "uv.lock", "uv.toml")
+
+    def is_used(self, files: ProjectFiles) -> bool:
+        return "uv.lock" in files.names and "pyproject.toml" in files.names
+
+    def propose_commands(
+        self, files: ProjectFiles, has_program: Callable[[str], bool]
+    ) -> Proposal | None:
+        if not has_python_tests(files) or not has_program("uv"):
+            return None
+        packages = _read_lock(files)
+        project = next((package for package in packages if package.source == "."), None)
+        has_members = len(get_list(get_table(_parse_lock(files), "manifest").get("members"))) > 1
+        options = _find_options_for_pytest(files, project) if project else None
+        is_installed = project is not None and project.source_kind == "editable"
+        sync = ("uv", "sync", "--locked", *(["--all-packages"] if has_members else []))
+        run = ("uv", "run", *(("--with", "pytest") if options is None else ()))
+        arguments = build_pytest_arguments(files, is_installed=is_installed)
+        return Proposal(setup=((*sync, *(options or ())),), test=((*run, "python", *arguments),))
+
+    def is_install_command(self, command: Command) -> bool:
+        return get_program_name(command) == "uv" and not {"sync", "install"}.isdisjoint(command)
+
+    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
+        name = read_package_name(library.files.texts)
+        repository = library.repository.casefold()
+        packages = _read_lock(files)
+        for package in packages:
+            if is_commit(package.commit) and get_repository(package.origin[1]) == repository:
+                return Pin(self.name, package.name, PinKind.COMMIT, package.commit)
+        versions = [
+            parse_version(package.version)
+            for package in packages
+            if package.name == name and package.source_kind == "registry"
+        ]
+        lowest = min(filter(None, versions), default=None)
+        return None if lowest is None else Pin(self.name, name, PinKind.RELEASE, str(lowest))
+
+    def plan_link(self, request: LinkRequest) -> Link:
+        packages = _read_lock(request.files)
+        is_synced = any(map(self.is_install_command, request.setup))
+        python = ("uv", "run", "--no-sync" if is_synced else "--frozen", "python")
+        return plan_python_link(
+            request,
+            PythonEnvironment(python, uses_uv=True, is_in_tree=is_synced),
+            requirements=[*_list_locked_requirements(packages)],
+            locked=[(package.name, package.version) for package in packages if package.is_pinned],
+        )
+
+    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        packages = _read_lock(files)
+        folders = {
+            package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS
+        }
+        edits = {}
+        for folder in sorted({".", *folders}):
+            path = posixpath.normpath(f"{folder}/pyproject.toml")
+            text = files.texts.get(path, "")
+            if (moved := move_requirements(path, text, pin.package, target)) != text:
+                edits[path] = moved
+        # Only what each set-up builds anyway may be built to learn its dependencies.
+        buildable = sorted({package.name for package in packages if "wheels" not in package.entry})
+        command = (
+            *("uv", "lock", "--refresh", "--no-build"),
+            *(f"--no-binary-package={name}" for name in buildable),
+        )
+        if pin.kind is PinKind.RELEASE:
+            return PinMove(edits, ((*command, "--upgrade-package", f"{pin.package}=={target}"),))
+        if edits:
+            return PinMove(edits, (command,))
+        # Only another package names the repository. If it follows a branch, uv keeps the commit of the lock file.
+        locked = next(package for package in packages if package.name == pin.package)
+        if locked.follows_branch:
+            moved_source = locked.source.replace(f"#{locked.commit}", f"#{target}")
+            lock = files.texts["uv.lock"].replace(locked.source, moved_source)
+            return PinMove({"uv.lock": lock}, (command,))
+        # That package must move its own pin first, which uv explains.
+        requirement = f"{pin.package} @ git+{locked.origin[1]}@{target}"
+        return PinMove(commands=((*command, "--upgrade-package", requirement),))
+
+    def moves_only_pins(
+        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
+    ) -> bool:
+        return before.texts.keys() == after.texts.keys() and all(
+            changes_only_locked_pins(text, after.texts[path], packages)
+            if path == "uv.lock"
+            else changes_only_requirements(path, text, after.texts[path], packages)
+            for path, text in before.texts.items()
+            if text != after.texts[path]
+        )
+
+
+def _parse_lock(files: ProjectFiles) -> object:
+    return parse_toml(files.texts.get("uv.lock", ""))
+
+
+def _read_lock(files: ProjectFiles) -> list[LockedPackage]:
+    return read_locked_packages(files.texts.get("uv.lock", ""))
+
+
+def _list_locked_requirements(packages: list[LockedPackage]) -> Iterator[Requirement]:
+    """Yield the git sources of a lock file, and each dependency on a package's extras."""
+    for package in packages:
+        requirement = Requirement(name=package.name, extras=(), wanted="", span=(0, 0))
+        if package.commit:
+            yield replace(requirement, address=package.origin[1], wanted=package.git_ref)
+        # An extra that the locked version lacks is only among what the project declares.
+        declared = get_list(get_table(package.entry, "metadata").get("requires-dist"))
+        for dependency in (*package.list_dependencies(), *map(get_table, declared)):
+            listed = dependency.get("extra") or dependency.get("extras")
+            if extras := tuple(map(str, get_list(listed))):
+                yield replace(requirement, name=str(dependency.get("name")), extras=extras)
+
+
+def _find_options_for_pytest(files: ProjectFiles, project: LockedPackage) -> Command | None:
+    """Return the options with which ``uv sync`` installs pytest, or ``None`` if the project does not ask for it."""
+
+    def has_pytest(dependencies: object) -> bool:
+        names = (str(get_table(item).get("name")) for item in get_list(dependencies))
+        return any(name == "pytest" or name.startswith("pytest-") for name in names)
+
+    def list_with_pytest(key: str) -> list[str]:
+        table = get_table(project.entry, key)
+        names = [name for name in table if name == normalize_name(name) and has_pytest(table[name])]
+        return sorted(filter(None, names), key=lambda name: "test" not in name)
+
+    settings = get_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
+    default_groups = settings.get("default-groups", ["dev"])
+    groups = list_with_pytest("dev-dependencies")
+    if groups and (default_groups == "all" or groups[0] in get_list(default_groups)):
+        return ()
+    if groups:
+        return "--group", groups[0]
+    if extras := list_with_pytest("optional-dependencies"):
+        return "--extra", extras[0]
+    return () if has_pytest(project.entry.get("dependencies")) else None
