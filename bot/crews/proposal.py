@@ -37,6 +37,8 @@ class ProposedIssue:
     """The words of the plan that the issue serves."""
     lines: tuple[FactId, ...]
     """The open lines of the plan that the issue covers."""
+    is_manual: bool = False
+    """Whether the issue is a step for a person, which no agent takes."""
 
 
 class Verdict(StrEnum):
@@ -44,6 +46,7 @@ class Verdict(StrEnum):
 
     DONE = "done"
     PERSON = "person"
+    """Only a person can do it. The planner should have proposed a manual step, and ecos makes one."""
     POSTPONED = "postponed"
     QUESTION = "question"
     OTHER = "other"
@@ -102,10 +105,14 @@ class Revision:
 
 def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
     """Return the whole proposal after ``revision``. An issue that needed a removed issue inherits that
-    issue's needs.
+    issue's needs. A manual step stays one.
     """
     issues = {issue.key: issue for issue in proposal.issues}
-    changed = {issue.key: issue for issue in revision.changed}
+    manual_keys = {issue.key for issue in proposal.issues if issue.is_manual}
+    changed = {
+        issue.key: replace(issue, is_manual=True) if issue.key in manual_keys else issue
+        for issue in revision.changed
+    }
     issues.update(changed)
     for key in revision.removed:
         if key in issues and key not in changed:

@@ -35,6 +35,7 @@ _OPTIONAL_KEYS = (
     "files",
     "wish",
     "reads_code",
+    "is_manual",
 )
 """The keys that may be missing, and that a brief contains only where they have a value.
 

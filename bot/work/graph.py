@@ -1,7 +1,7 @@
 """The graph of which items are parts, work and dependencies of which, built from confirmed links and plan entries."""
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Any, TypeVar
 
@@ -298,7 +298,7 @@ def list_proofs_written_in_source_item(link: Link, state: State) -> list[Proof]:
     ]
 
 
-Node = TypeVar("Node", IssueId, RepoId)
+Node = TypeVar("Node", bound=Hashable)
 
 
 def find_reachable(start: Node, get_next_nodes: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:

@@ -46,12 +46,16 @@ class ReasonKind(StrEnum):
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
     ARCHIVED = "archived"
+    MANUAL_STEP = "manual-step"
+    """The issue is a step for a person, and its turn has come."""
     WAITS = "waits"
     WAITS_FOR_DROPPED = "waits-for-dropped"
     ORDER = "order"
     """The order of a plan puts open work before the item."""
     UNRESOLVED = "unresolved"
     """A text names a blocker that is missing, or hidden from the viewer."""
+    LATER_MANUAL_STEP = "later-manual-step"
+    """The issue is a step for a person, and is still blocked."""
     OPEN_PULL = "open-pull"
     SIDE_BRANCH = "side-branch"
     """The pull request was merged into a branch that has not reached the default branch yet."""
@@ -86,10 +90,12 @@ STATUS_BY_REASON = {
     ReasonKind.DUPLICATE: Status.ON_HOLD,
     ReasonKind.PARENT_DROPPED: Status.ON_HOLD,
     ReasonKind.ARCHIVED: Status.ON_HOLD,
+    ReasonKind.MANUAL_STEP: Status.ON_HOLD,
     ReasonKind.WAITS: Status.BLOCKED,
     ReasonKind.WAITS_FOR_DROPPED: Status.BLOCKED,
     ReasonKind.ORDER: Status.BLOCKED,
     ReasonKind.UNRESOLVED: Status.BLOCKED,
+    ReasonKind.LATER_MANUAL_STEP: Status.BLOCKED,
     ReasonKind.OPEN_PULL: Status.IN_REVIEW,
     ReasonKind.SIDE_BRANCH: Status.IN_REVIEW,
     ReasonKind.HAS_PULL: Status.IN_REVIEW,
@@ -120,7 +126,7 @@ class StatusReason:
     taken: TakenReason | None = None
     """Who works on the item, if the reason is that it is taken."""
     label: str = ""
-    """The label that puts the item on hold, spelled as in the configuration."""
+    """The label that puts the item on hold or marks it as manual, spelled as in the configuration."""
     plan: IssueId | None = None
     """The plan whose entry states the dependency."""
     asker: str = ""

@@ -31,6 +31,7 @@ from bot.work.closing import determine_how_pull_closes_issues, list_issues_pull_
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import get_end_reason, is_dropped
 from bot.work.graph import find_reachable
+from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.neighbours import NO_LINKED_ITEMS
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, Status, StatusReason
 from bot.work.references import BlockerReference, build_reasons_for_unresolved_references
@@ -331,6 +332,18 @@ class WorkModel(DependencyGraph):
             yield from visible_reasons
             if self._waits_for_unreachable_item(item, visible_reasons):
                 yield StatusReason(ReasonKind.UNRESOLVED)
+            if is_manual_step(item, self.state):
+                is_blocked = self.is_blocked(item)
+                reason_kind = ReasonKind.LATER_MANUAL_STEP if is_blocked else ReasonKind.MANUAL_STEP
+                yield StatusReason(reason_kind, label=MANUAL_STEP_LABEL)
+
+    def is_manual_step_due(self, item: IssueId) -> bool:
+        """Return whether ``item`` is a manual step that waits for nothing but its person."""
+        return (
+            is_manual_step(item, self.state)
+            and self.explain_status(item).reasons[0].why is ReasonKind.MANUAL_STEP
+            and not self.find_open_child_work_items(item)
+        )
 
     def _find_hold_reasons(self, item: IssueId) -> Iterator[StatusReason]:
         """Yield the reasons why the open ``item`` is on hold."""

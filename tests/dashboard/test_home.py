@@ -101,6 +101,15 @@ def test_home_page_shows_working_agents_and_accepts_an_answer_to_their_question(
 
 
 @pytest.mark.long
+def test_home_page_lists_a_manual_step_among_the_needs() -> None:
+    harness = AgentHarness()
+    harness.does(acts.AddLabel, "anna", "WAZAA#31", "manual-step")
+    visitor = Visitor(harness)
+
+    assert names(visitor.json("/")["obstacles"]["rows"]) == ["WAZAA#31"]
+    assert "For a person" in visitor.html("/")
+
+
 def test_plan_without_startable_work_is_listed_first_as_stuck() -> None:
     harness = AgentHarness()
     plan = harness.open("anna", "WAZAA", "Second plan")

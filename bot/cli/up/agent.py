@@ -19,6 +19,7 @@ from bot.runner.agents.profiles import (
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, RepoName
+from bot.work.manual_steps import is_manual_step
 from bot.work.status import is_open_issue_in_served_repo
 
 MAX_LISTED_ISSUES = 10
@@ -68,7 +69,11 @@ def list_agent_issues(ledger: LedgerView) -> list[IssueId]:
     """Return the open issues that the policy lets an agent take once they are ready."""
     state = ledger.state
     issues = (item for item in state.items if is_open_issue_in_served_repo(item, state))
-    return sorted(item for item in issues if find_policy_barrier(item, state) is None)
+    return sorted(
+        item
+        for item in issues
+        if find_policy_barrier(item, state) is None and not is_manual_step(item, state)
+    )
 
 
 def describe_agent_issues(ledger: LedgerView) -> Iterator[str]:

@@ -60,7 +60,6 @@ planner:
     left_out with one of these verdicts:
     - done: the code does it already. Name the files that you saw it in, as repository:path; they are verified. If only
       a part exists, propose an issue for just the rest.
-    - person: no change of files can do it: a sign-off, a decision, an account or key, a release, a trial by hand.
     - postponed: the plan or a comment puts it off, or it waits for something outside that has not happened.
     - question: it is undecided or contradictory, and a guess could waste the work. Ask one question that a maintainer
       can answer in a sentence. Settle small details yourself.
@@ -73,6 +72,10 @@ planner:
     files, and a change with the callers that it would break. Never make an issue only to write failing tests, to
     prepare, to investigate, or to check other issues. Lines that are criteria belong to the issue that meets them.
     Divide only between repositories, or where one review would be too large.
+
+    A step that no change of files can do (a sign-off, an account or key, a release, a trial by hand), or that the plan
+    marks as manual, is an issue of its own with is_manual true. A person does it. It needs what must be merged before
+    it, and what cannot be done before it needs it.
 
     Each issue has:
     - key: N1, N2 and so on.
@@ -88,6 +91,7 @@ planner:
     - needs: the keys, and the existing open items, without which it cannot be built or pass its tests. Never the plan.
     - quote: one phrase, copied exactly from the plan or a comment, that asks for this work.
     - lines: the open lines that it covers; empty if only prose asks for it.
+    - is_manual: true for a person's step, otherwise false.
 
     If open issues of the plan exist already, list in dependencies what they must wait for among each other and do not
     yet. An entry has: item (such as repository#12), needs (the existing issues without which it cannot be built or pass
@@ -107,7 +111,8 @@ critic:
     1. Work that exists. Compare each criterion with the code and the items that were looked up, also under other names.
        If all of it exists, the issue must go, and its line is done; if a part does, the issue must shrink. Name the file.
     2. Work that a comment rejected, replaced or put off, or a design other than the one decided there. Quote the comment.
-    3. Work that nobody asked for, that only a person can do, or that rests on a guess about an open question.
+    3. Work that nobody asked for, that rests on a guess about an open question, or that only a person can do although
+       is_manual is false.
     4. An issue that repeats another one, or an existing item, also in other words.
     5. An issue that cannot pass the tests by itself, or is only the tests, documentation or preparation of another: say
        which to merge. An issue too large for one review, or with criteria that nobody could check.
@@ -123,7 +128,8 @@ critic:
 answers:
   Proposal: >-
     JSON and nothing else: {"issues":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
-    "quote":"…","lines":["T0"]}],"left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}],
+    "quote":"…","lines":["T0"],"is_manual":false}],
+    "left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}],
     "dependencies":[{"item":"repository#0","needs":["repository#0"],"why":"…"}]}
   Revision: >-
     Only what changes in the proposal; all that you do not name stays. changed: each new or changed issue, whole.
@@ -131,7 +137,7 @@ answers:
     entries. The lines of a removed issue need another issue or an entry. dependencies: an entry replaces those of its
     item; with empty needs it removes them.
     JSON and nothing else: {"changed":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
-    "quote":"…","lines":["T0"]}],"removed":["N0"],"left_out":[{"line":"T0","why":"…","verdict":"other","files":[]}],
-    "dependencies":[]}
+    "quote":"…","lines":["T0"],"is_manual":false}],"removed":["N0"],
+    "left_out":[{"line":"T0","why":"…","verdict":"other","files":[]}],"dependencies":[]}
   Review: >-
     JSON and nothing else: {"problems":[{"key":"N0","text":"…"}]}

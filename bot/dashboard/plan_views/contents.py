@@ -163,6 +163,7 @@ class PlanContents:
                 in (
                     ReasonKind.WAITS_FOR_DROPPED,
                     ReasonKind.UNRESOLVED,
+                    ReasonKind.LATER_MANUAL_STEP,
                     ReasonKind.SIDE_BRANCH,
                     ReasonKind.UPSTREAM,
                 )

@@ -217,7 +217,8 @@ def find_stalled_path_signal(master: IssueId, work: OpenWork) -> AwarenessSignal
     path = work.find_critical_path(master)
     if not path or work.model.is_blocked(first_item := path[0]):
         return None
-    if has_worker := work.has_worker(first_item):
+    # A manual step is among the needs already, so its person counts as its worker.
+    if has_worker := work.has_worker(first_item) or work.model.is_manual_step_due(first_item):
         since = Instant(
             max(work.get_last_activity(first_item), work.get_ready_since(first_item)) + WEEK
         )

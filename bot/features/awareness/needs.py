@@ -44,6 +44,7 @@ class Wait(StrEnum):
     OUT_OF_REACH = "out-of-reach"
     PAUSED = "paused"
     STOPPED = "stopped"
+    MANUAL_STEP = "manual-step"
     REPAIR = "repair"
     REVIEW = "review"
     PROPOSAL = "proposal"
@@ -97,12 +98,16 @@ def collect_needs(
         if is_standing_back(state):
             entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
         entries += _find_paused_profiles(work)
-        pulls = {item.id for item in work.model.open_items_including_hidden if item.is_open_pull}
+        open_items = work.model.open_items_including_hidden
+        pulls = {item.id for item in open_items if item.is_open_pull}
+        issues = {item.id for item in open_items} - pulls
     else:
         pulls = {*within}
+        issues = {*within}
     for item in sorted(AGENT_RUNS.of(state)):
         if is_stopped(item, state) and (within is None or item in within):
             entries.append(_build_stopped_entry(item, state))
+    entries += _list_due_manual_steps(issues, work)
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
     for repair in find_waiting_repairs(pulls, work):
         key = _build_entry_key(Wait.REPAIR, repair.pull)
@@ -174,6 +179,8 @@ def describe_entry(
         elif entry.repair:
             name = str(audience.render_short_name(entry.repair.run_target))
             text = texts.repair(item=item, name=name, profile=entry.repair.profile)
+        elif entry.rule is Wait.MANUAL_STEP:
+            text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
         elif entry.rule is Wait.PROPOSAL:
             comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
             address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
@@ -245,6 +252,21 @@ def _build_stopped_entry(item: IssueId, state: State) -> Entry:
     run = AGENT_RUNS.of(state)[item]
     ended_at = run.attempts[-1].ended if run.attempts else None
     return Entry(_build_entry_key(Wait.STOPPED, item), Wait.STOPPED, item, ended_at or run.began)
+
+
+def _list_due_manual_steps(issues: Collection[IssueId], work: OpenWork) -> list[Entry]:
+    """List an entry for each manual step among ``issues`` whose turn has come."""
+    watched_issues = (issue for issue in issues if issue.repo in work.watched_repositories)
+    steps = sorted(filter(work.model.is_manual_step_due, watched_issues))
+    return [
+        Entry(
+            key=_build_entry_key(Wait.MANUAL_STEP, step),
+            rule=Wait.MANUAL_STEP,
+            item=step,
+            since=work.get_ready_since(step),
+        )
+        for step in steps
+    ]
 
 
 def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:

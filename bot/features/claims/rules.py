@@ -61,6 +61,7 @@ from bot.vocabulary import (
     Relation,
     TextId,
 )
+from bot.work.manual_steps import is_manual_step
 from bot.work.reasons import ReasonKind, Status
 from bot.work.reasons import StatusReason as WorkReason
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
@@ -342,7 +343,11 @@ def _find_claim_refusal_reason(
     if not is_person and call.item in find_master_issues(state):
         return WorkRefusalReason.MASTER
     occupancy = find_taken_reason(call.item, state)
-    on_hold = find_open_question(call.item, state) or list_excess_release_times(call.item, state)
+    on_hold = (
+        find_open_question(call.item, state)
+        or list_excess_release_times(call.item, state)
+        or is_manual_step(call.item, state)
+    )
     if occupancy is None and on_hold and not is_person:
         return WorkRefusalReason.NOT_READY
     return (

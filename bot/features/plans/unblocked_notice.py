@@ -75,7 +75,7 @@ def detect_blocker_change(item: IssueId, audience: Audience) -> WaitSeen | None:
         should_notify
         and not blockers
         and not has_hidden_blocker
-        and work.get_status(item) is not Status.ON_HOLD
+        and (work.get_status(item) is not Status.ON_HOLD or work.is_manual_step_due(item))
     )
     return WaitSeen(item, blockers, is_unblocked)
 

@@ -11,6 +11,7 @@ from bot.frozen import dataclass
 from bot.text.escape import format_code_block, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import normalize_newlines
+from bot.text.plan.steps import has_manual_mark
 from bot.text.templates import TemplateMacros
 from bot.vocabulary import Language
 
@@ -24,12 +25,16 @@ _HEADING = compile_lazily(r"#{1,6}\s+(.*)")
 _ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?\b")
 _FENCE = compile_lazily(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
 _FIELD_NAMES = {
-    Language.ENGLISH: ("repository", "skills", "needs", "lines"),
-    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes"),
+    Language.ENGLISH: ("repository", "skills", "needs", "lines", "manual"),
+    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "manuel"),
 }
 _FIELD_POSITIONS = {
     name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)
 }
+_MANUAL_POSITION = _FIELD_POSITIONS["manual"]
+_YES = {Language.ENGLISH: "yes", Language.FRENCH: "oui"}
+_ANSWERS = {"yes": True, "oui": True, "no": False, "non": False}
+"""The values that the field ``manual`` can have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +49,8 @@ class WrittenIssue:
     lines: tuple[str, ...]
     """The numbers of the lines in the plan's description that the issue is for."""
     body: str
+    is_manual: bool = False
+    """Whether the issue is a step for a person. If its block does not say, a mark in its title does."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,10 +102,10 @@ def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
 def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
     """Render the heading of a proposed issue, the ``remarks``, and a code block with its fields and body."""
     values = (issue.repository, *map(", ".join, (issue.skills, issue.needs, issue.lines)))
-    fields = (
-        f"{name}: {value}".strip()
-        for name, value in zip(_FIELD_NAMES[language], values, strict=True)
-    )
+    *names, manual = _FIELD_NAMES[language]
+    fields = [f"{name}: {value}".strip() for name, value in zip(names, values, strict=True)]
+    if issue.is_manual:
+        fields.append(f"{manual}: {_YES[language]}")
     content = "\n".join((*fields, "", normalize_newlines(issue.body))).strip()
     return "\n\n".join((f"### {issue.key}", *remarks, format_code_block(content)))
 
@@ -115,7 +122,7 @@ def find_offset_in_block(words: str, key: str, text: str) -> int:
 
 
 def render_editing_help(texts: TemplateMacros, language: Language) -> str:
-    _, _, needs, lines = _FIELD_NAMES[language]
+    _, _, needs, lines, _ = _FIELD_NAMES[language]
     return texts.how_to_edit(needs=needs, lines=lines)
 
 
@@ -200,17 +207,23 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
     """Parse a proposed issue from its checklist line and its code block.
 
     Return None unless it has exactly one line and one block; a fence inside the body makes two blocks. If a
-    line at the head of the block is not a field, or repeats one, return that line.
+    line at the head of the block is not a field, repeats one, or has neither yes nor no for ``manual``,
+    return that line.
     """
     if len(titles) != 1 or len(blocks) != 1:
         return None
     head, body = _split_fields_from_body(blocks[0])
     fields: dict[int, tuple[str, ...]] = {}
+    is_manual: bool | None = has_manual_mark(titles[0])
     for line in head:
         name, colon, value = line.partition(":")
         position = _FIELD_POSITIONS.get(name.strip().casefold())
         if not colon or position is None or position in fields:
             return line
+        if position == _MANUAL_POSITION:
+            is_manual = _ANSWERS.get(value.strip().casefold())
+            if is_manual is None:
+                return line
         fields[position] = tuple(filter(None, map(str.strip, value.split(","))))
     repository, skills, needs, lines = (fields.get(position, ()) for position in range(4))
     title = quoted[2] if (quoted := _INLINE_CODE.fullmatch(titles[0])) else titles[0]
@@ -222,6 +235,7 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
         needs=needs,
         lines=lines,
         body=body,
+        is_manual=bool(is_manual),
     )
 
 

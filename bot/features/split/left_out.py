@@ -14,7 +14,7 @@ from bot.text.templates import Markdown
 
 MAX_SECTION_CHARS = 4_000
 """The maximum length of the rows under one heading, in code points. Further rows are only counted."""
-_VERDICT_ORDER = (Verdict.QUESTION, Verdict.PERSON, Verdict.DONE, Verdict.POSTPONED, Verdict.OTHER)
+_VERDICT_ORDER = (Verdict.QUESTION, Verdict.DONE, Verdict.POSTPONED, Verdict.OTHER)
 
 
 def render_left_out_sections(

@@ -5,6 +5,7 @@ until a maintainer approves it, and hidden text is removed. The crew's process h
 answers.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
@@ -144,6 +145,14 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[OutlineEn
         else ()
     )
     return [entry for entry in entries if entry.start in starts]
+
+
+def map_open_lines_to_starts(brief: Brief, audience: Audience) -> dict[FactId, int]:
+    """Map the id of each line of ``brief`` that is still without work to its offset in the plan's description."""
+    starts = defaultdict[str, list[int]](list)
+    for line in list_lines_without_work(brief.target, audience):
+        starts[line.words].append(line.start)
+    return {line.id: starts[line.words].pop(0) for line in brief.theory if starts[line.words]}
 
 
 class SplitLookups(TextTrustChecker):

@@ -18,6 +18,7 @@ from bot.features.split.dependencies.section import (
 )
 from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
+from bot.features.split.manual_steps import add_manual_steps
 from bot.features.split.outdated.section import add_outdated_section
 from bot.features.split.wish import read_wish
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -108,7 +109,8 @@ class SplitRunner(DraftRunner):
         if brief.text:
             finished = await self._run_crew(draft_id, partial(lookups.answer_question, brief))
         if finished.proposal is not None:
-            verified = await lookups.verify_model_proposal(finished.proposal, brief)
+            proposal = add_manual_steps(finished.proposal, brief, self._build_audience(item))
+            verified = await lookups.verify_model_proposal(proposal, brief)
         draft, _ = self._require_draft_and_brief(
             draft_id
         )  # raises if something was erased or hidden meanwhile

@@ -157,7 +157,7 @@ def verify_proposal(
     """Verify ``proposal``, drop its flawed issues, and return the others in dependency order with the problems found.
 
     If ``by_model`` is false, issues need no quote and no acceptance criteria, and may have links and repeat
-    existing work.
+    existing work. A manual step never needs a quote or criteria.
     """
     verifier = _ProposalVerifier(proposal, brief, audience, by_model, findings or LookupFindings())
     valid_issues = dict[str, CheckedIssue]()
@@ -413,7 +413,7 @@ class _ProposalVerifier:
                 if skill in roster_skills or not (roster_skills and self._by_model)
             ),
             needs=(*after, *(str(audience.render_short_name(item)) for item in items)),
-            quote=sanitize_quotation(issue.quote),
+            quote=sanitize_quotation(issue.quote) if self._is_quote_from_plan(issue.quote) else "",
             lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
         )
         return CheckedIssue(cleaned, repo, after, items)
@@ -451,7 +451,8 @@ class _ProposalVerifier:
         """Yield a problem for each of ``issues`` whose title repeats other work.
 
         Each is compared with the plan's work, and with the items and the earlier proposed issues of its own
-        repository.
+        repository. But manual steps such as releases recur. So a step is compared with no item outside the
+        plan, and with nothing if it is for an open line.
         """
         audience = self._audience
         state = self._state
@@ -475,6 +476,9 @@ class _ProposalVerifier:
         titles |= {position: checked.issue.title for position, checked in enumerate(issues)}
         index = TfidfIndex((key, count_terms(title)) for key, title in titles.items())
         for position, checked in enumerate(issues):
+            is_manual = checked.issue.is_manual
+            if is_manual and checked.issue.lines:
+                continue
             for other, score in index.search(count_terms(checked.issue.title)):
                 if score < DUPLICATE_TITLE_SIMILARITY:
                     break
@@ -489,7 +493,7 @@ class _ProposalVerifier:
                     counts = counts and (are_same_words or not are_steps)
                 else:
                     item = other
-                    counts = other.repo == checked.repo or other in work
+                    counts = other in work or (other.repo == checked.repo and not is_manual)
                 if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
                     yield ProposalProblem(checked.issue.key, ProposalFlaw.DUPLICATE, item)
                     break
@@ -511,9 +515,10 @@ class _ProposalVerifier:
             and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)
         ):
             yield ProposalFlaw.MALFORMED
-        if self._by_model and not self._is_quote_from_plan(issue.quote):
+        is_models_task_for_agent = self._by_model and not issue.is_manual
+        if is_models_task_for_agent and not self._is_quote_from_plan(issue.quote):
             yield ProposalFlaw.NO_QUOTE
-        if self._by_model and not _LIST_ITEM.search(issue.body):
+        if is_models_task_for_agent and not _LIST_ITEM.search(issue.body):
             yield ProposalFlaw.NO_CRITERIA
         repo = resolve_repository_name(issue.repository, self._audience)
         destination_audience = self._audience

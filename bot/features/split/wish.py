@@ -3,7 +3,6 @@
 If the wish revises an earlier proposal, the planner also gets that proposal with people's edits.
 """
 
-from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -16,12 +15,13 @@ from bot.crews.proposal import (
     ProposedDependency,
     ProposedIssue,
     SplitInstructions,
+    Verdict,
 )
 from bot.crews.split.step_order import find_last_proposal
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import comment
-from bot.features.split.lookups import list_lines_without_work
+from bot.features.split.lookups import map_open_lines_to_starts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
@@ -67,6 +67,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
             needs=issue.needs,
             quote=quotes.get(issue.key, issue.title),
             lines=tuple(line_ids[number] for number in issue.lines if number in line_ids),
+            is_manual=issue.is_manual,
         )
         for issue in (*edited.issues, *unticked)
     )
@@ -75,7 +76,9 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
     dependencies = tuple(
         ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows
     )
-    proposal = Proposal(issues, answer.left_out, dependencies=dependencies)
+    # What the planner left to a person is among the issues by now.
+    left_out = tuple(entry for entry in answer.left_out if entry.verdict is not Verdict.PERSON)
+    proposal = Proposal(issues, left_out, dependencies=dependencies)
     return SplitInstructions(words, proposal, tuple(issue.key for issue in unticked))
 
 
@@ -116,7 +119,5 @@ def _map_line_numbers_to_ids(brief: Brief, audience: Audience) -> dict[str, Fact
     """Return the id of each open line of the plan, by its line number in the plan's description."""
     entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
     source = (audience.words(entries.text) if entries else None) or ""
-    numbers = defaultdict[str, list[str]](list)
-    for line in list_lines_without_work(brief.target, audience):
-        numbers[line.words].append(str(find_line_number(source, line.start) + 1))
-    return {numbers[line.words].pop(0): line.id for line in brief.theory if numbers[line.words]}
+    starts = map_open_lines_to_starts(brief, audience)
+    return {str(find_line_number(source, start) + 1): line for line, start in starts.items()}

@@ -1,6 +1,5 @@
 """Renders the text of a split proposal: from a crew's answer, or else with one issue for each open line."""
 
-from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -8,12 +7,12 @@ from bot.crews.brief import Brief
 from bot.crews.findings import counts_as_work
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, Verdict
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal
 from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.split import comment
 from bot.features.split.left_out import render_as_code, render_left_out_sections
-from bot.features.split.lookups import list_lines_without_work
+from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import (
@@ -33,6 +32,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.markdown.blocks import find_line_number
+from bot.text.plan.steps import has_manual_mark
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.listing import build_plan_entry_listing
@@ -77,7 +77,7 @@ def render_proposal(
         remarks += gaps
         remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
         signature = "\n\n".join(remarks)
-        rendered = replace(writer.render_from_model(verified, signature), signature=signature)
+        rendered = replace(writer.render(verified, signature, {}), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):
             return replace(rendered, engine=DraftAuthorKind.CREW)
         if not brief.theory and all(
@@ -102,58 +102,9 @@ class _ProposalRenderer:
         self._say = TEXTS[audience.language]
         entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
         self._source = (audience.words(entries.text) if entries else None) or ""
-        starts = defaultdict[str, list[int]](list)
-        for line in list_lines_without_work(brief.target, audience):
-            starts[line.words].append(line.start)
         self._words_by_line = {fact.id: fact.words for fact in brief.theory}
-        self._start_by_line = {
-            fact.id: positions.pop(0) for fact in brief.theory if (positions := starts[fact.words])
-        }
+        self._start_by_line = map_open_lines_to_starts(brief, audience)
         """The offset of each open line in the plan's description."""
-
-    def render_from_model(self, verified: VerifiedProposal, signature: str) -> RenderedProposal:
-        """Render the proposal for the issues that a model proposed.
-
-        An issue whose line comes after a line that a person must do is left unticked, and so are the issues
-        that need it.
-        """
-        awaited = self._find_issues_waiting_for_person(verified)
-        remarks = [
-            self._say.after_person(key=key, words=render_as_code(words))
-            for key, words in awaited.items()
-        ]
-        unticked_keys = [*awaited]
-        for checked in verified.issues:
-            if checked.issue.key not in unticked_keys and any(
-                key in unticked_keys for key in checked.after
-            ):
-                unticked_keys.append(checked.issue.key)
-        if waiting := unticked_keys[len(awaited) :]:
-            remarks.append(self._say.waits_for_unticked(names=", ".join(waiting)))
-        return self.render(verified, "\n\n".join((signature, *remarks)), {}, unticked_keys)
-
-    def _find_issues_waiting_for_person(self, verified: VerifiedProposal) -> dict[str, str]:
-        """Return the keys of the issues whose lines come after a line that a person must do, each with that
-        line's text.
-        """
-        for_person = {entry.line for entry in verified.left_out if entry.verdict is Verdict.PERSON}
-        steps = [line for line in self._start_by_line if line in for_person]
-        if not steps:
-            return {}
-        groups = {
-            issue.key: tuple(
-                self._start_by_line[line] for line in issue.lines if line in self._start_by_line
-            )
-            for issue in (checked.issue for checked in verified.issues)
-        }
-        splitter = LineSplitter(self._brief.target, self._source, {}, self._audience)
-        awaited: dict[str, str] = {}
-        for step in steps:
-            later = splitter.list_groups_after(self._start_by_line[step], [*groups.values()])
-            awaited |= {
-                key: self._words_by_line[step] for key, group in groups.items() if group in later
-            }
-        return awaited
 
     def render_from_lines(self, signature: Markdown) -> RenderedProposal:
         """Render a proposal without a model, with issues that are made from the plan's open lines.
@@ -243,6 +194,7 @@ class _ProposalRenderer:
         while issues or has_verdicts:
             parts = (
                 f"## {self._say.title()}\n\n{signature}",
+                *self._describe_manual_steps(issues),
                 *self._warn_of_external_urls(issues),
                 *hold_reasons,
                 *(
@@ -273,6 +225,12 @@ class _ProposalRenderer:
                 break
             problems.append(ProposalProblem(issues.pop().issue.key, ProposalFlaw.TOO_MANY))
         return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
+
+    def _describe_manual_steps(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+        """Yield a remark that names the manual steps among ``issues``, if there are any."""
+        keys = [issue.key for issue in map(self._to_comment_issue, issues) if issue.is_manual]
+        if keys:
+            yield self._say.manual_steps(names=", ".join(keys), several=len(keys) > 1)
 
     def _warn_of_external_urls(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
         """Yield a remark for each issue whose code has URLs of other machines that are not in the plan."""
@@ -349,7 +307,14 @@ class _ProposalRenderer:
         starts = (self._start_by_line[line] for line in issue.lines if line in self._start_by_line)
         lines = tuple(str(find_line_number(self._source, start) + 1) for start in starts)
         return comment.WrittenIssue(
-            issue.key, issue.title, issue.repository, issue.skills, issue.needs, lines, issue.body
+            key=issue.key,
+            title=issue.title,
+            repository=issue.repository,
+            skills=issue.skills,
+            needs=issue.needs,
+            lines=lines,
+            body=issue.body,
+            is_manual=issue.is_manual or has_manual_mark(issue.title),
         )
 
     def _render_left_out_lines(

@@ -71,6 +71,7 @@ from bot.text.section import strip_sections
 from bot.text.skills import normalize_skill_name
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
+from bot.work.manual_steps import MANUAL_STEP_LABEL
 
 
 @kind("file-part")
@@ -163,19 +164,22 @@ def _attach_issue_content(
     repository = state.repositories[repo]
     if issue is None or repository.installation is None:
         return task
-    footer = TEXTS[replace(audience, where=repository.snapshot).language].footer(
+    texts = TEXTS[replace(audience, where=repository.snapshot).language]
+    footer = texts.footer(
         name=Markdown(str(get_issue_ref(state, action.item))),
         draft=split.draft,
         login=split.by.login,
     )
     skills = (f"skill:{normalize_skill_name(skill)}" for skill in issue.skills)
-    labels = tuple(dict.fromkeys(filter(None, (*skills, state.policy.agent_rules.label))))
+    label = MANUAL_STEP_LABEL if issue.is_manual else state.policy.agent_rules.label
+    labels = tuple(dict.fromkeys(filter(None, (*skills, label))))
+    body = f"{issue.body}\n\n{texts.manual_note(label=label)}" if issue.is_manual else issue.body
     return replace(
         task,
         repo=repository.snapshot.name,
         installation=repository.installation,
         plan=NewIssue(issue.title, labels),
-        text=f"{issue.body}\n\n---\n{footer}".lstrip(),
+        text=f"{body}\n\n---\n{footer}".lstrip(),
     )
 
 

@@ -47,9 +47,12 @@ _LATER_TITLE = compile_lazily(
     re.IGNORECASE,
 )
 _MANUAL_WORDS = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
-_MANUAL_MARK = compile_lazily(
-    rf"[(\[]{_MANUAL_WORDS}[)\]]|^[\W0-9T]*{_MANUAL_WORDS} ?:", re.IGNORECASE
+_MANUAL_MARK = compile_lazily(rf"[(\[]{_MANUAL_WORDS}[)\]]", re.IGNORECASE)
+_HUMAN_OWNER = compile_lazily(
+    rf"\b(?:owner|assignee|responsable)[*_ ]{{0,3}}:[*_` ]{{0,4}}{_MANUAL_WORDS}(?![\w-]| \w)",
+    re.IGNORECASE,
 )
+_MANUAL_PREFIX = compile_lazily(rf"[\W0-9T]*{_MANUAL_WORDS} ?:", re.IGNORECASE)
 _QUESTIONS_TITLE = compile_lazily(r"[\W0-9]*(?:open )?questions(?: ouvertes)?\W*", re.IGNORECASE)
 _MAX_LABEL_WORDS = 8
 """The maximum number of words for which a line before a list counts as a label and not as a sentence."""
@@ -342,17 +345,33 @@ def is_postponed(place: LineWithAncestors) -> bool:
     )
 
 
+def has_manual_mark(text: str) -> bool:
+    """Return whether ``text`` has a mark such as "(manual)", or names a human owner."""
+    return _MANUAL_MARK.search(text) is not None or names_human_owner(text)
+
+
+def names_human_owner(text: str) -> bool:
+    """Return whether ``text`` has words such as "Owner: human"."""
+    return _HUMAN_OWNER.search(text) is not None
+
+
+def is_open_question(place: LineWithAncestors) -> bool:
+    """Return whether ``place`` is directly under a heading such as "Open questions"."""
+    return any(_QUESTIONS_TITLE.fullmatch(title.line.text) for title in place.enclosing_titles[:1])
+
+
 def is_manual_task(place: LineWithAncestors) -> bool:
-    """Return whether ``place`` needs a person: it is marked like "(manual)", has the owner "human", or is an
-    open question.
+    """Return whether ``place`` needs a person: it or its heading is marked like "(manual)", it has the owner
+    "human", or it is an open question.
     """
     owner = columns.find_cell_by_header(place.cells, columns.OWNER_HEADER)
     if owner and re.fullmatch(rf"\W*{_MANUAL_WORDS}\W*", owner.words, re.IGNORECASE):
         return True
-    if any(_QUESTIONS_TITLE.fullmatch(title.line.text) for title in place.enclosing_titles[:1]):
+    titles = (title.line.text for title in place.enclosing_titles if title.level > 1)
+    if is_open_question(place) or any(map(has_manual_mark, titles)):
         return True
     texts = [cell.words for cell in place.cells] or [place.line.text]
-    return any(map(_MANUAL_MARK.search, texts))
+    return any(has_manual_mark(text) or _MANUAL_PREFIX.match(text) for text in texts)
 
 
 def is_cancelled_work_row(place: LineWithAncestors) -> bool:

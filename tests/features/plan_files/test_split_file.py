@@ -131,7 +131,7 @@ async def test_split_instruction_without_a_model_fails_but_reports_the_written_m
 @pytest.mark.long
 async def test_split_output_explains_ticking_and_names_a_local_file_by_its_path(tmp_path, capfd):
     local = tmp_path / "plan.md"
-    local.write_text(PLAN + "- [ ] Buy a certificate (manual)\n")
+    local.write_text(PLAN + "\n## Later\n- [ ] Buy a certificate\n")
     async with open_shop(tmp_path, capfd) as bench:
         _, said = await bench.split(str(local), "--repository", "api", "--yes")
         assert "To tick or untick an issue, click its box" in said

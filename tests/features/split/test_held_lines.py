@@ -2,14 +2,10 @@
 
 import pytest
 
-from bot.crews.port import Finished
-from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.features.split import comment
-from bot.record.draft import DraftAuthorKind
 from tests.features.split.changed_plans_harness import PLAN
 from tests.features.split.shapes_of_plans_harness import read_needs
-from tests.features.split.split_harness import HERE, SplitHarness, start_with_split_proposal
-from tests.replica.virtual import SimulationSettings
+from tests.features.split.split_harness import HERE, start_with_split_proposal
 
 
 def list_unticked(world):
@@ -51,66 +47,17 @@ def test_issues_of_a_blocked_or_archived_plan_are_proposed_unticked(plan, reason
     assert world.list_reply_texts(HERE)[-1].count(reason) == 1
 
 
-def test_manual_and_postponed_tasks_are_proposed_unticked():
+def test_postponed_tasks_and_open_questions_are_proposed_unticked():
     world = start_with_split_proposal(
-        "## Tasks\n| ID | Task | Owner | Needs |\n|---|---|---|---|\n"
-        "| A1 | Rewrite the manual | agent | |\n| A2 | Open an account | human | |\n"
-        "| A3 | Publier (manuel) | | |\n| A4 | Announce it | | A3 |\n"
-        "## Phase 2 (reportée)\n- [ ] Print\n## Later\n- [ ] Paint\n"
+        "## Tasks\n- [ ] Read\n## Phase 2 (reportée)\n- [ ] Print\n## Later\n- [ ] Paint\n"
         "## Open questions\n- [ ] Keep it?\n"
     )
 
-    assert list_unticked(world) == ["N2", "N3", "N4", "N5", "N6", "N7"]
+    assert list_unticked(world) == ["N2", "N3", "N4"]
     assert (
-        "N2 is not ticked: the plan says that it is for a person"
+        "N4 is not ticked: the plan lists it as an open question"
         in world.list_reply_texts(HERE)[-1]
     )
-
-
-def test_issue_from_a_model_is_unticked_if_its_line_depends_on_a_manual_task():
-    def answer(job):
-        prepare, release, adopt, tidy = job.brief.theory
-
-        def propose(key, line, *needs):
-            body = "Do it.\n\n- It works."
-            return ProposedIssue(key, "WAZAA", line.words, body, (), needs, line.words, (line.id,))
-
-        issues = (propose("N1", prepare), propose("N2", adopt), propose("N3", tidy, "N2"))
-        left_out = (LeftOut(release.id, "A release", Verdict.PERSON),)
-        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(issues, left_out))
-
-    world = SplitHarness(SimulationSettings(crew=answer))
-    plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)\n- [ ] T04 Tidy"
-    world.rewrite("anna", HERE, plan)
-    proposal = world.tell("/ecos split")
-
-    assert list_unticked(world) == ["N2", "N3"]
-    assert "N2 is not ticked: it comes after `T02 Release it`" in proposal
-
-
-@pytest.mark.parametrize("lines", [(), (0,), (0, 1), (1, 2)], ids=str)
-def test_dependency_on_a_manual_task_is_found_when_model_issues_share_or_lack_plan_lines(lines):
-    def answer(job):
-        theory = job.brief.theory
-
-        def propose(key, title, places):
-            ids = tuple(theory[place].id for place in places)
-            body = "Do it.\n\n- It works."
-            return ProposedIssue(key, "WAZAA", title, body, (), (), theory[0].words, ids)
-
-        issues = (
-            propose("N1", "Add an option", (0,)),
-            propose("N2", "Write the notes", lines),
-            propose("N3", "Upgrade", (2,)),
-        )
-        left_out = (LeftOut(theory[1].id, "A release", Verdict.PERSON),)
-        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(issues, left_out))
-
-    world = SplitHarness(SimulationSettings(crew=answer))
-    plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)"
-    world.rewrite("anna", HERE, plan)
-
-    assert "N3 is not ticked: it comes after `T02 Release it`" in world.tell("/ecos split")
 
 
 @pytest.mark.parametrize("cell", ["T2", "Toutes"])

@@ -67,7 +67,7 @@ def test_proposal_shows_model_verdicts_and_cites_only_existing_visible_files_as_
         LeftOut("T2", "It is there too.", Verdict.DONE, ("gerivdb/Vault:secret/report.py",)),
         LeftOut("T3", "Which **pager**?", Verdict.QUESTION),
         LeftOut("how fast agents are", "After the audit.", Verdict.POSTPONED),
-        LeftOut("Words that the plan lacks", "Buy a server.", Verdict.PERSON),
+        LeftOut("Words that the plan lacks", "Buy a server.", Verdict.POSTPONED),
     )
     world, _ = planning(Proposal((), verdicts))
     world.act(acts.WriteFile("anna", WAZAA, "bench/load.py", "pass"))
@@ -80,7 +80,7 @@ def test_proposal_shows_model_verdicts_and_cites_only_existing_visible_files_as_
     assert "names no file that ecos could find" in section(text, "Left out")
     assert "`Alerts on slow agents`. The model asks: `Which **pager**?`" in text
     assert "`how fast agents are`. The model's reason: `After" in section(text, "Postponed")
-    assert "- The model's reason: `Buy a server.`" in section(text, "For a person")
+    assert "- The model's reason: `Buy a server.`" in section(text, "Postponed")
     assert [words for words in ("gone.py", "Vault", "secret", "plan lacks") if words in text] == []
 
 

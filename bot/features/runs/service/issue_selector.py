@@ -24,6 +24,7 @@ from bot.features.runs.limits import (
 from bot.features.runs.service.joint_selection import JointRunLookup, build_preview_state
 from bot.features.runs.service.merge_hold import would_push_to_held_pull
 from bot.features.runs.service.obstacle_texts import explain_runner_obstacle
+from bot.features.runs.service.requesting import explain_manual_step
 from bot.features.runs.service.units import convert_limits_to_settings
 from bot.frozen import replace
 from bot.messaging.events.formats import format_timestamp
@@ -42,12 +43,17 @@ from bot.state.feature_tables.taken import find_taken_reason
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
+from bot.work.manual_steps import is_manual_step
 from bot.work.ranking import ItemFilter
 from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.status import WorkModel
 
 _MAX_NAMED_ISSUES = 3
 """The most issues that a dry run names for each reason."""
+MANUAL_STEP_REASON = "manual-step"
+"""The reason code while a person's step is due. A waiting runner prints its message again when the code changes."""
+NOTHING_READY_REASONS = ("nothing-ready", MANUAL_STEP_REASON)
+"""The reason codes which say that the runner could work, but no issue is ready for it."""
 SKIP_REASON_TEXTS = {
     "unvouched": "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
     "no-label": "without the label {label}",
@@ -56,6 +62,7 @@ SKIP_REASON_TEXTS = {
     "hidden": HIDDEN_RIGHTS_TEXT,
     "no-skill": "in need of other skills",
     "stopped": "stopped (`/ecos release` ends that)",
+    MANUAL_STEP_REASON: "for a person (do the step that `ecos brief` names, then close it)",
     "elsewhere": "with a pull request in another repository",
     "merging": "with a pull request that waits to be merged",
     "running": "still running",
@@ -284,6 +291,12 @@ class IssueSelector:
         if obstacle := self.budget.find_runner_obstacle(self._runner):
             return obstacle.value, explain_runner_obstacle(obstacle, self.budget, self._runner)
         sorted_items = backlog.sort_items(caller, self.plan, self._selection)
+        if (
+            self.issue
+            and self.issue in sorted_items.others
+            and is_manual_step(self.issue, self._state)
+        ):
+            return MANUAL_STEP_REASON, explain_manual_step(caller, self.issue)
         items = (
             *self._issues_to_repair,
             *(rank.item for rank in sorted_items.ready),
@@ -301,6 +314,8 @@ class IssueSelector:
         for item in sorted_items.list_with_status(Status.ON_HOLD):
             if find_intervention_reason(item, self._state) is InterventionReason.STOPPED:
                 reasons[SKIP_REASON_TEXTS["stopped"]].append(item)
+            elif backlog.get_work_view(caller).is_manual_step_due(item):
+                reasons[SKIP_REASON_TEXTS[MANUAL_STEP_REASON]].append(item)
             else:
                 on_hold.append(item)
         # Master issues, discussions and the like have the status "in progress" too, although nobody works on them.
@@ -337,7 +352,11 @@ class IssueSelector:
             for fault, advice in _ADVICE_BY_FAULT.items()
             if SKIP_REASON_TEXTS[fault] in reasons
         ]
-        reason = StartObstacle.BACKOFF.value if fault_advice else "nothing-ready"
+        reason = "nothing-ready"
+        if fault_advice:
+            reason = StartObstacle.BACKOFF.value
+        elif SKIP_REASON_TEXTS[MANUAL_STEP_REASON] in reasons:
+            reason = MANUAL_STEP_REASON
         summary = f"Nothing can start: {', '.join(parts) or fallback_text}."
         return reason, " ".join([summary, *fault_advice])
 

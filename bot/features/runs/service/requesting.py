@@ -14,6 +14,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
 from bot.vocabulary import IssueId
 from bot.work.joint import map_issues_to_joint_plans
+from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
@@ -31,15 +32,27 @@ def is_plan(item: IssueId, work: WorkModel) -> bool:
 
 
 def list_issues_to_run(item: IssueId, work: WorkModel) -> list[IssueId]:
-    """Return the open issues of the plan ``item`` that have no open parts, or just ``item`` if it is not a plan."""
+    """Return the open issues of the plan ``item`` that have no open parts, or just ``item`` if it is not a plan.
+
+    Manual steps are left out.
+    """
     items = find_contained_work(item, work) if is_plan(item, work) else (item,)
     return [
         issue
         for issue in items
         if is_open_issue_in_served_repo(issue, work.state)
         and issue not in work.masters
+        and not is_manual_step(issue, work.state)
         and not (issue != item and work.find_open_child_work_items(issue))
     ]
+
+
+def explain_manual_step(caller: Caller, step: IssueId) -> str:
+    """Return the message for an operator who asks to run the manual step ``step``."""
+    return (
+        f"{caller.format_item_name(step)} is a step for a person, so no agent takes it. "
+        f"Close it once it is done, or remove its label {MANUAL_STEP_LABEL} to give it to agents."
+    )
 
 
 async def describe_candidate(caller: Caller, item: IssueId) -> types.InspectedIssue:
@@ -78,6 +91,8 @@ async def request_run(
     )
     if not is_open_issue_in_served_repo(item, caller.state):
         raise no_work_error
+    if is_manual_step(item, caller.state):
+        raise UserMistake(explain_manual_step(caller, item))
     shown_text = None
     if unapproved := (await describe_candidate(caller, item)).unapproved:
         if not approved_digest or approved_digest != unapproved.digest:

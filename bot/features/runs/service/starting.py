@@ -28,7 +28,7 @@ from bot.features.runs.rules import (
     find_booking_claim,
     prepare_run,
 )
-from bot.features.runs.service.issue_selector import IssueSelector
+from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.runs.service.issue_text import (
     IssueChangeDetector,
     hash_stored_issue_text,
@@ -131,7 +131,9 @@ class AttemptStarter:
             explanation = self._build_selector(
                 caller, params, is_preview=is_preview
             ).explain_no_work()
-        if explanation[0] == "nothing-ready" and (staleness := self.find_staleness(caller, params)):
+        if explanation[0] in NOTHING_READY_REASONS and (
+            staleness := self.find_staleness(caller, params)
+        ):
             return STALE_REASON, f"Work waits, since {staleness.message}"
         return explanation
 
@@ -253,7 +255,7 @@ class AttemptStarter:
 
     def _is_looking_for_work(self, caller: Caller, params: types.Next, reason: str) -> bool:
         """Return whether the slot could start an issue, although it got none for this ``reason``."""
-        return reason in ("nothing-ready", STALE_REASON) or (
+        return reason in (*NOTHING_READY_REASONS, STALE_REASON) or (
             reason in ("backoff", "paused")
             and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
         )

@@ -38,7 +38,13 @@ from bot.text.plan.numbering import (
     TASK_TAG,
     find_numbers_of_issue_numbered_headings,
 )
-from bot.text.plan.steps import is_cancelled_work_row, is_manual_task, is_postponed
+from bot.text.plan.steps import (
+    is_cancelled_work_row,
+    is_manual_task,
+    is_open_question,
+    is_postponed,
+    names_human_owner,
+)
 from bot.text.relations import build_grammar_settings
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
@@ -114,11 +120,11 @@ class LineSplitter:
         last too.
         """
         groups = self._group_lines_into_issues()
-        held_groups = {group for group in groups if self._is_held_back(group)}
+        held_groups = {group for group in groups if self.is_held_back(group)}
         groups.sort(
             key=lambda group: self._lines[group[0]] in possible_duplicates or group in held_groups
         )
-        order = LineOrder(groups, self._order, self._map_lines_to_open_items())
+        order = self.build_order(groups)
         chosen = order.choose_first_groups(MAX_PROPOSED_ISSUES)
         chosen.sort(key=lambda group: (self._lines[group[0]] in possible_duplicates, group))
         keys = {group: f"N{number}" for number, group in enumerate(chosen, start=1)}
@@ -132,7 +138,7 @@ class LineSplitter:
             needs += (
                 str(self._audience.render_short_name(item)) for item in dict.fromkeys(items) if item
             )
-            issues.append(self._make_issue(keys[group], group, needs))
+            issues.append(self.make_issue(keys[group], group, needs))
         waiting = [
             keys[group] for group in order.list_groups_waiting_for(held_groups) if group in keys
         ]
@@ -165,15 +171,25 @@ class LineSplitter:
     def _list_line_places(self, group: Sequence[int]) -> list[LineWithAncestors]:
         return [self._place_at[start] for start in group if start in self._place_at]
 
-    def _is_held_back(self, group: Sequence[int]) -> bool:
-        """Return whether a line of ``group`` is postponed, is meant for a person, or has an unclear dependency."""
+    def is_held_back(self, group: Sequence[int]) -> bool:
+        """Return whether a line of ``group`` is postponed, is an open question, or has an unclear dependency."""
         places = self._list_line_places(group)
-        is_marked = any(is_postponed(place) or is_manual_task(place) for place in places)
+        is_marked = any(is_postponed(place) or is_open_question(place) for place in places)
         return is_marked or bool(self._list_unclear_dependencies(group))
 
-    def list_groups_after(self, start: int, groups: Sequence[LineGroup]) -> list[LineGroup]:
-        """List those of ``groups`` that the plan's order puts after the line at ``start``."""
-        return LineOrder([(start,), *groups], self._order, {}).list_groups_waiting_for([(start,)])
+    def is_manual(self, group: Sequence[int]) -> bool:
+        """Return whether the plan says, at a line of ``group`` or in its details, that a person does it."""
+        details = (
+            detail.words
+            for start in group
+            for detail in self._details.list_detail_lines(self._entry_at[start])
+        )
+        is_marked = any(map(is_manual_task, self._list_line_places(group)))
+        return is_marked or any(map(names_human_owner, details))
+
+    def build_order(self, groups: Sequence[LineGroup]) -> LineOrder:
+        """Build the order among ``groups`` and the lines that have open issues already."""
+        return LineOrder(groups, self._order, self._map_lines_to_open_items())
 
     def list_stated_dependencies(self) -> Iterator[tuple[IssueId, IssueId, str]]:
         """Yield ``(issue, blocker, line text)`` for each open issue of an unticked line and each item the
@@ -214,9 +230,10 @@ class LineSplitter:
         """Group the open lines by the issue that they become. Usually each line becomes an issue of its own.
 
         But the lines of a story or task stay together if one of them is about tests, since the tests could
-        not pass alone.
+        not pass alone. A manual step stands alone, and parts the lines before it from those after it.
         """
         stories = defaultdict[object, list[int]](list)
+        manual_step_counts = Counter[object]()
         for start in self._lines:
             entry = self._entry_at[start]
             story = next(
@@ -229,7 +246,11 @@ class LineSplitter:
                 place and find_enclosing_phase(place),
                 self._read_repo_and_title(entry)[0],
             )
-            stories[key if story_or_task else start].append(start)
+            if self.is_manual((start,)):
+                manual_step_counts[key] += 1
+                stories[start].append(start)
+            else:
+                stories[(key, manual_step_counts[key]) if story_or_task else start].append(start)
         groups: list[tuple[int, ...]] = []
         for starts in stories.values():
             if any(_TEST_WORD.search(self._entry_at[start].words) for start in starts):
@@ -257,7 +278,8 @@ class LineSplitter:
                 return repo, candidate.title.words
         return self._plan.repo, self._details.read_title(entry).words
 
-    def _make_issue(self, key: str, group: Sequence[int], needs: Sequence[str]) -> ProposedIssue:
+    def make_issue(self, key: str, group: Sequence[int], needs: Sequence[str]) -> ProposedIssue:
+        """Make the proposed issue for the open lines of ``group``."""
         entries = [self._entry_at[start] for start in group]
         repo, _ = self._read_repo_and_title(entries[0])
         return ProposedIssue(
@@ -269,6 +291,7 @@ class LineSplitter:
             needs=tuple(needs[:MAX_NEEDS_PER_ISSUE]),
             quote="",
             lines=tuple(self._lines[start] for start in group),
+            is_manual=self.is_manual(group),
         )
 
     def _build_issue_title(self, entries: Sequence[OutlineEntry]) -> str:
@@ -375,8 +398,8 @@ class LineSplitter:
                 yield self._say.unclear_dependency(key=key, names=_render_first_names(unclear))
             if any(map(is_postponed, self._list_line_places(group))):
                 yield self._say.postponed_line(key=key)
-            if any(map(is_manual_task, self._list_line_places(group))):
-                yield self._say.line_for_person(key=key)
+            if any(map(is_open_question, self._list_line_places(group))):
+                yield self._say.open_question(key=key)
         if waiting:
             yield self._say.waits_for_unticked(names=", ".join(waiting))
         dropped = [
