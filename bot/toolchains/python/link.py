@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Collection, Iterable
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 
 from bot.toolchains.python.requirements import Requirement, list_requirements, parse_version
 from bot.toolchains.toolchain import LINKS_FOLDER, Command, Link, LinkRequest, StandIn
@@ -32,32 +32,31 @@ def plan_python_link(
 
     ``requirements`` are those of the project, and ``locked`` has the name and version of each exact pin.
     """
-    from importlib import resources  # noqa: PLC0415 these take long to import
-
-    from bot.toolchains.python.link_script import LinkPlan, Sibling  # noqa: PLC0415
+    from importlib import resources  # noqa: PLC0415 it takes long to import
 
     pins = {(name, version) for name, version in locked if parse_version(version)}
     versions = dict(sorted(pins))
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
     names = [name for name, _ in pins if name not in linked]
-    plan = LinkPlan(
-        uses_uv=environment.uses_uv,
-        siblings=[
-            Sibling(
-                folder=f"../{stand_in.folder.name}",
-                extras=_list_extras(stand_in, requirements),
-                version=versions.get(stand_in.pin.package, "0.0.0"),
-            )
+    # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
+    plan = {
+        "uses_uv": environment.uses_uv,
+        "siblings": [
+            {
+                "folder": f"../{stand_in.folder.name}",
+                "extras": _list_extras(stand_in, requirements),
+                "version": versions.get(stand_in.pin.package, "0.0.0"),
+            }
             for stand_in in request.stand_ins
         ],
-        locked=[f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
-        sources=_list_new_git_sources(request, requirements),
-    )
+        "locked": [f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
+        "sources": _list_new_git_sources(request, requirements),
+    }
     script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
     # The variable also reaches an agent that is written in Python, so it is set only where it is needed.
     import_path = {"PYTHONPATH": str(request.tree / _FOLDER / "packages")}
     return Link(
-        files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(asdict(plan))},
+        files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
         commands=((*environment.python, f"{_FOLDER}/link.py"),),
         variables={} if environment.is_in_tree else import_path,
     )

@@ -6,6 +6,7 @@ from pathlib import Path
 
 from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS
+from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.pytest_command import (
     PYTEST_SETTINGS_FILES,
@@ -20,7 +21,6 @@ from bot.toolchains.python.requirements import (
     get_program_name,
     get_repository,
     get_table,
-    is_commit,
     list_requirements,
     move_requirements,
     normalize_name,
@@ -111,7 +111,7 @@ class Pip(Toolchain):
         for item in requirements:
             is_library = get_repository(item.address) == library.repository.casefold()
             if is_library and not item.is_in_subfolder and item.package:
-                commit = item.wanted if is_commit(item.wanted) else ""
+                commit = item.wanted if is_commit_id(item.wanted) else ""
                 return Pin(self.name, item.package, PinKind.COMMIT, commit)
         named = [item for item in requirements if item.name == name]
         sources = get_table(_parse_pyproject(files), "tool", "uv", "sources")

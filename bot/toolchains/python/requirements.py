@@ -11,6 +11,8 @@ from typing import Any
 
 from packaging.version import InvalidVersion, Version
 
+from bot.toolchains.git_addresses import is_commit_id, parse_git_address
+
 NAME_PATTERN = r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?"
 _CLAUSE = r"(===|[=~!<>]=|[<>])([ \t]*)([0-9v][0-9A-Za-z.*+!_-]*)"
 _REQUIREMENT = re.compile(
@@ -73,12 +75,9 @@ def get_program_name(command: Sequence[str]) -> str:
 
 
 def get_repository(address: str) -> str:
-    """Return the ``owner/name`` at the end of a git address, in lower case."""
-    return "/".join(address.rstrip("/").removesuffix(".git").split("/")[-2:]).casefold()
-
-
-def is_commit(text: str) -> bool:
-    return re.fullmatch(r"[0-9a-f]{40}|[0-9a-f]{64}", text) is not None
+    """Return the ``owner/name`` of a git address in lower case, or "" if it is no such address."""
+    parsed = parse_git_address(address)
+    return parsed.repository if parsed else ""
 
 
 def parse_version(text: str) -> Version | None:
@@ -171,7 +170,7 @@ def move_requirements(path: str, text: str, package: str, target: str) -> str:
     """Return the manifest ``text``, in which ``package`` is required at the commit or from the version ``target``."""
     replacements = {}
     for requirement in list_requirements(path, text):
-        if requirement.package != package or bool(requirement.address) != is_commit(target):
+        if requirement.package != package or bool(requirement.address) != is_commit_id(target):
             continue
         if requirement.address:
             replacements[requirement.span] = requirement.ref_template.format(target)
@@ -224,7 +223,7 @@ def changes_only_requirements(
         return False
     return all(
         before[slice(*old.span)] == after[slice(*new.span)]
-        or (is_commit(new.wanted) if new.address else bool(new.wanted))
+        or (is_commit_id(new.wanted) if new.address else bool(new.wanted))
         for old, new in zip(old_requirements, new_requirements, strict=True)
     )
 

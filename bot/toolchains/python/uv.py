@@ -4,6 +4,7 @@ import posixpath
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 
+from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.pytest_command import build_pytest_arguments, has_python_tests
 from bot.toolchains.python.requirements import (
@@ -13,7 +14,6 @@ from bot.toolchains.python.requirements import (
     get_program_name,
     get_repository,
     get_table,
-    is_commit,
     move_requirements,
     normalize_name,
     parse_toml,
@@ -71,7 +71,7 @@ class Uv(Toolchain):
         repository = library.repository.casefold()
         packages = _read_lock(files)
         for package in packages:
-            if is_commit(package.commit) and get_repository(package.origin[1]) == repository:
+            if is_commit_id(package.commit) and get_repository(package.origin[1]) == repository:
                 return Pin(self.name, package.name, PinKind.COMMIT, package.commit)
         versions = [
             parse_version(package.version)

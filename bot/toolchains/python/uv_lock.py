@@ -16,7 +16,7 @@ from bot.toolchains.python.requirements import (
     parse_version,
 )
 
-_DERIVED_KEYS = ("revision", "resolution-markers", "provides-extras", "marker")
+_DERIVED_KEYS = ("revision", "resolution-markers", "provides-extras", "default-groups", "marker")
 """The keys that each version of uv writes in its own way. None of them can bring in other code."""
 _FILE_KEYS = ("sdist", "wheels")
 
