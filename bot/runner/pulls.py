@@ -43,10 +43,6 @@ class _IssueResponse(GitHubShape):
     number: int
 
 
-class _FileResponse(GitHubShape):
-    name: str
-
-
 class _DescriptionResponse(GitHubShape):
     body: str | None = None
 
@@ -103,18 +99,6 @@ class PullRequestClient:
         )
         names = (repository.full_name for repository in listed if not repository.archived)
         return next((RepoName(*name.split("/")) for name in names), None)
-
-    async def list_root_files(self, repo: RepoName) -> set[str]:
-        """Return the names in the root of the default branch. An empty repository has none."""
-        outcome = await self.github.send(
-            Call(None, "GET", f"{build_repository_path(repo)}/contents/")
-        )
-        answer = require_answer(outcome, f"the files of {repo}")
-        if answer.status == 404:
-            return set()
-        return {
-            file.name for file in parse_answer(answer, list[_FileResponse], f"the files of {repo}")
-        }
 
     async def has_issue_ended(self, ref: IssueRef) -> bool:
         """Return whether the issue is closed, deleted or transferred.

@@ -1,9 +1,10 @@
 """The command ``ecos run tests``, which proposes a test command for a repository and saves it if the user accepts."""
 
 import asyncio
-import os
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache, partial
 
 import click
 
@@ -11,12 +12,35 @@ from bot.cli.output.formatting import align_columns, print_safe_text
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
-from bot.runner.agents.proposed_tests import accept_tests, propose_tests
-from bot.system.places import find_command
+from bot.runner.agents.proposed_tests import accept_tests, is_program_usable, propose_tests
+from bot.runner.default_branch_files import fetch_default_branch_files
+from bot.runner.pulls import UnreadableRepository
 from bot.system.terminal import has_terminal, shell_join
+from bot.toolchains.toolchain import ProjectFiles
 from bot.vocabulary import RepoName
+
+
+@dataclass(slots=True)
+class ProposedTests:
+    """The commands that ecos proposes for some repositories, and the repositories that get none."""
+
+    steps: dict[str, RepositorySteps] = field(default_factory=dict)
+    unfitting: list[str] = field(default_factory=list)
+    """The repositories that have no tests which the installed programs can run."""
+    unreadable: dict[str, Outage] = field(default_factory=dict)
+
+    def describe_gaps(self, environment: Mapping[str, str]) -> list[str]:
+        """Return sentences that say which repositories get no proposal, and why."""
+        sentences = [f"{name} cannot be read: {outage}" for name, outage in self.unreadable.items()]
+        if self.unfitting:
+            sentences.append(
+                f"No test command fits both the files of {', '.join(self.unfitting)} and the programs on the PATH. "
+                f"To give one, write a line such as `{self.unfitting[0]}: {{test: [make, check]}}` "
+                f"into {locate_accepted_tests(environment)}"
+            )
+        return sentences
 
 
 @click.command("tests", short_help="Propose a test command for a repository.")
@@ -26,7 +50,7 @@ from bot.vocabulary import RepoName
 def tests_command(
     environment: Mapping[str, str], repositories: tuple[str, ...], accept: bool
 ) -> None:
-    """Propose a test command for each repository, judging by its files: uv, pytest, npm, cargo, go or make.
+    """Propose a test command for each repository, judging by its files: uv, pip, npm, pnpm, cargo, go or make.
 
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
     for that repository.
@@ -34,17 +58,18 @@ def tests_command(
     accepted = load_accepted_tests(environment)
     file = locate_accepted_tests(environment)
     names = [*dict.fromkeys(_parse_repository_name(word.casefold()) for word in repositories)]
-    for name in names:
-        if str(name) in accepted:
-            raise UserMistake(f"{name} has a test command already: change it in {file}")
-    proposals = fetch_test_proposals(click.get_current_context().obj, environment, names)
-    if missing := [str(name) for name in names if str(name) not in proposals]:
-        raise UserMistake(
-            f"No test command fits both the files of {', '.join(missing)} and the programs on the PATH. "
-            f"Check the name, or write a line such as `{missing[0]}: {{test: [make, check]}}` into {file}"
+    new_names = [name for name in names if str(name) not in accepted]
+    proposals = fetch_test_proposals(click.get_current_context().obj, environment, new_names)
+    problems = proposals.describe_gaps(environment)
+    if known_names := [str(name) for name in names if name not in new_names]:
+        verb = "has" if len(known_names) == 1 else "have"
+        problems.append(
+            f"{', '.join(known_names)} {verb} a test command already: change it in {file}"
         )
-    if not confirm_test_proposals(proposals, environment, accept=accept):
-        raise UserMistake("Nothing was saved. To accept without a question, add --accept.")
+    if proposals.steps and not confirm_test_proposals(proposals.steps, environment, accept=accept):
+        problems.append("Nothing was saved. To accept without a question, add --accept.")
+    if problems:
+        raise UserMistake("\n".join(problems))
 
 
 def _parse_repository_name(word: str) -> RepoName:
@@ -55,27 +80,38 @@ def _parse_repository_name(word: str) -> RepoName:
 
 def fetch_test_proposals(
     terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
-) -> dict[str, RepositorySteps]:
-    """Return proposed set-up and test commands by repository name, based on each repository's files on GitHub.
+) -> ProposedTests:
+    """Propose set-up and test commands for ``repositories``, by their files on GitHub and the installed programs.
 
-    A repository is left out if nothing fits it, or if the test program is not installed. Raises Outage.
+    Raises Outage if GitHub answers for none of them.
     """
-    listings = asyncio.run(_fetch_file_lists(terminal, environment, repositories))
-    folders = os.get_exec_path(environment)
-    proposals = {}
-    for repository, files in zip(repositories, listings, strict=True):
-        steps = propose_tests(files)
-        if steps and steps.test and find_command(steps.test[0][0], folders):
-            proposals[str(repository)] = steps
+    proposals = ProposedTests()
+    if not repositories:
+        return proposals
+    results = asyncio.run(_fetch_files(terminal, environment, repositories))
+    outages = [
+        result
+        for result in results
+        if isinstance(result, Outage) and not isinstance(result, UnreadableRepository)
+    ]
+    if len(outages) == len(results):
+        raise outages[0]
+    has_program = cache(partial(is_program_usable, environment=environment))
+    for name, result in zip(map(str, repositories), results, strict=True):
+        if isinstance(result, Outage):
+            proposals.unreadable[name] = result
+        elif steps := propose_tests(result, has_program):
+            proposals.steps[name] = steps
+        else:
+            proposals.unfitting.append(name)
     return proposals
 
 
-async def _fetch_file_lists(
+async def _fetch_files(
     terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
-) -> list[set[str]]:
-    """Fetch the names of the top-level files of each repository from GitHub, with the user's token."""
+) -> list[ProjectFiles | Outage]:
+    """Fetch the files of each repository with the user's token, or the reason why they cannot be read."""
     from bot.runner.github import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
-    from bot.runner.pulls import PullRequestClient  # noqa: PLC0415
 
     settings = read_settings(environment, complete=False)
     refuse_token_redirect(settings, terminal.environment)
@@ -83,8 +119,14 @@ async def _fetch_file_lists(
         settings.github_host, environment, terminal.redaction.add, "`ecos run tests`"
     )
     async with RunnerGitHub(settings.github_api_url, auth) as github:
-        pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
-        return await asyncio.gather(*map(pulls.list_root_files, repositories))
+
+        async def fetch_or_explain(repository: RepoName) -> ProjectFiles | Outage:
+            try:
+                return await fetch_default_branch_files(github, repository)
+            except Outage as outage:
+                return outage
+
+        return await asyncio.gather(*map(fetch_or_explain, repositories))
 
 
 def confirm_test_proposals(
@@ -99,6 +141,10 @@ def confirm_test_proposals(
     )
     rows = [(f"  {name}", _format_steps(steps)) for name, steps in proposals.items()]
     print_safe_text("\n".join(align_columns(rows)))
+    print_safe_text(
+        "With fixed commands of the same tools, ecos also links unmerged libraries for these tests, "
+        "and moves their pins after a merge."
+    )
     if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
         return False
     accept_tests(proposals, environment)

@@ -73,6 +73,8 @@ def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> No
     except Outage as outage:
         print_safe_text(f"No test commands are proposed: {outage}")
         return
-    if proposals:
+    if gaps := proposals.describe_gaps(terminal.environment):
+        print_safe_text("\n".join(("", *gaps)))
+    if proposals.steps:
         print_safe_text("")
-        confirm_test_proposals(proposals, terminal.environment)
+        confirm_test_proposals(proposals.steps, terminal.environment)

@@ -1,41 +1,74 @@
-"""Proposes a test command by the names of a repository's files, and saves those that the user accepts.
+"""Proposes a test command by a repository's files, and saves those that the user accepts.
 
-The commands come from a fixed list, so no repository can supply one.
+The commands come from the table of toolchains, so no repository can supply one.
 """
 
 import os
+import re
+import subprocess
 import sys
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Mapping
 
 import yaml
 
 from bot.config.plain_text import read_text
 from bot.errors import Misconfigured
+from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.system.files import replace_file
+from bot.system.places import find_command
+from bot.toolchains.python.pip import PYTHON_PROGRAMS
+from bot.toolchains.table import TOOLCHAINS, is_manifest
+from bot.toolchains.toolchain import Command, ProjectFiles
 
-_PYTEST_STEPS = RepositorySteps(test=(("pytest", "-q"),))
-_NPM_TEST = (("npm", "test"),)
-_STEPS_BY_MARKER_FILE = {
-    "uv.lock": RepositorySteps(setup=(("uv", "sync"),), test=(("uv", "run", "pytest", "-q"),)),
-    "Cargo.toml": RepositorySteps(test=(("cargo", "test"),)),
-    "go.mod": RepositorySteps(test=(("go", "test", "./..."),)),
-    "pytest.ini": _PYTEST_STEPS,
-    "conftest.py": _PYTEST_STEPS,
-    "pyproject.toml": _PYTEST_STEPS,
-    "setup.py": _PYTEST_STEPS,
-    "package-lock.json": RepositorySteps(setup=(("npm", "ci"),), test=_NPM_TEST),
-    "package.json": RepositorySteps(
-        setup=(("npm", "install", "--no-package-lock"),), test=_NPM_TEST
-    ),
-    "Makefile": RepositorySteps(test=(("make", "test"),)),
-}
-"""The commands to propose for a repository that has a certain file. The first file that it has decides."""
+_MAKEFILE_NAMES = ("GNUmakefile", "makefile", "Makefile")
+"""The names of a Makefile, in the order in which make tries them."""
+_TEST_TARGET = re.compile(r"^(?:[\w./-]+ +)*test(?: +[\w./-]+)* *:(?!:?=)", re.MULTILINE)
+_PYTHON_PROBE_SECONDS = 30
 
 
-def propose_tests(files: Collection[str]) -> RepositorySteps | None:
-    """Return the usual commands for a repository with these ``files`` in its root."""
-    return next((steps for file, steps in _STEPS_BY_MARKER_FILE.items() if file in files), None)
+def is_read_for_proposal(path: str) -> bool:
+    """Return whether a proposal may depend on the text of the file ``path``."""
+    return path in _MAKEFILE_NAMES or (path.count("/") <= 1 and is_manifest(path))
+
+
+def propose_tests(
+    files: ProjectFiles, has_program: Callable[[str], bool]
+) -> RepositorySteps | None:
+    """Return the commands of the first toolchain that can test a repository with ``files``, or else ``make test``."""
+    setup: tuple[Command, ...] = ()
+    for toolchain in TOOLCHAINS:
+        if toolchain.is_used(files) and (
+            proposal := toolchain.propose_commands(files, has_program)
+        ):
+            # A proposal without tests, as for submodules, prepares the checkout for the next one.
+            setup += proposal.setup
+            if proposal.test:
+                return RepositorySteps(setup=setup or None, test=proposal.test)
+    makefile = next((files.texts[name] for name in _MAKEFILE_NAMES if name in files.texts), "")
+    if _TEST_TARGET.search(makefile) and has_program("make"):
+        return RepositorySteps(setup=setup or None, test=(("make", "test"),))
+    return None
+
+
+def is_program_usable(name: str, environment: Mapping[str, str]) -> bool:
+    """Return whether the program ``name`` is on the PATH. A Python must also be able to make an environment."""
+    program = find_command(name, os.get_exec_path(environment))
+    if program is None or name not in PYTHON_PROGRAMS:
+        return program is not None
+    # Windows has a `python` that only advertises its store, and Debian's lacks ensurepip at first.
+    try:
+        probe = subprocess.run(  # noqa: S603 the user's own Python
+            (program, "-I", "-m", "ensurepip", "--version"),
+            env=select_base_variables(environment),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=_PYTHON_PROBE_SECONDS,
+            check=False,
+        )
+    except (OSError, subprocess.TimeoutExpired):
+        return False
+    return probe.returncode == 0
 
 
 def accept_tests(proposals: Mapping[str, RepositorySteps], environment: Mapping[str, str]) -> None:

@@ -119,6 +119,27 @@ async def test_ecos_up_reports_each_setup_error_in_one_line_with_a_remedy(laptop
 
 
 @pytest.mark.long
+async def test_repositories_without_a_proposal_do_not_hide_that_of_another(laptop):
+    laptop.act(acts.WriteFile, "app", "checks/test_app.py", "")
+    laptop.act(acts.WriteFile, "app", "requirements/dev.txt", "")
+    laptop.act(acts.WriteFile, "core", "Makefile", "build:\n")
+    laptop.install("uv", "exit 0")
+    saved = laptop.folder / "home/.config/ecos/tests.yml"
+    saved.parent.mkdir(parents=True)
+    saved.write_text("noor/old: {test: [check]}\n")
+
+    names = ("noor/old", "noor/absent", "noor/core", "noor/app")
+    code, output = await laptop.run("run", "tests", *names, "--accept")
+
+    assert code == 1
+    assert "[uv, pip, install, -r, requirements/dev.txt, pytest]" in saved.read_text()
+    assert "ecos also links unmerged libraries" in output
+    assert "noor/old has a test command already" in output
+    assert "noor/absent cannot be read" in output
+    assert "No test command fits both the files of noor/core and" in output
+
+
+@pytest.mark.long
 async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop):
     laptop.act(acts.WriteFile, "app", "go.mod", "module app\n")
     laptop.install("go", "exit 0")

@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.runner.agents.profiles import load_profile, locate_accepted_tests
-from bot.runner.agents.proposed_tests import accept_tests, propose_tests
+from bot.runner.agents.profiles import RepositorySteps, load_profile, locate_accepted_tests
+from bot.runner.agents.proposed_tests import accept_tests
 
 PROFILES = """
 claude:
@@ -24,21 +24,6 @@ def environment(tmp_path):
     return {"XDG_CONFIG_HOME": str(tmp_path)}
 
 
-@pytest.mark.parametrize(
-    ("files", "command"),
-    [
-        ("uv.lock pyproject.toml Makefile", "uv run pytest -q"),
-        ("pyproject.toml", "pytest -q"),
-        ("package.json", "npm test"),
-        ("Cargo.toml Makefile", "cargo test"),
-        ("go.mod", "go test ./..."),
-        ("Makefile", "make test"),
-    ],
-)
-def test_proposed_test_command_depends_on_the_repositorys_build_files(files, command):
-    assert propose_tests(files.split()).test == (tuple(command.split()),)
-
-
 def test_exact_repository_name_overrides_patterns_and_later_patterns_override_earlier(environment):
     profile = load_profile("claude", None, environment)
 
@@ -50,9 +35,11 @@ def test_exact_repository_name_overrides_patterns_and_later_patterns_override_ea
 
 def test_accepted_test_command_applies_only_if_the_profile_defines_none(environment):
     locate_accepted_tests(environment).write_text("# Mine.", "utf-16")
-    proposal = propose_tests(["package-lock.json"])
+    proposal = RepositorySteps(setup=(("npm", "ci"),), test=(("npm", "test"),))
     accept_tests({"other/API": proposal}, environment)
-    accept_tests({"other/api": propose_tests(["go.mod"]), "other/docs": proposal}, environment)
+    accept_tests(
+        {"other/api": RepositorySteps(test=(("other",),)), "other/docs": proposal}, environment
+    )
 
     claude = load_profile("claude", None, environment)
     codex = load_profile("codex", None, environment)

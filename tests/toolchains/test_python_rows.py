@@ -1,0 +1,298 @@
+"""How the rows uv and pip read pins, edit manifests, and judge a commit that moves a pin."""
+
+import re
+from pathlib import PureWindowsPath
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.toolchains.python.pip import Pip
+from bot.toolchains.python.requirements import raise_lower_bound
+from bot.toolchains.python.uv import Uv
+from bot.toolchains.table import find_pin
+from bot.toolchains.toolchain import Library, LinkRequest, StandIn
+from bot.vocabulary import PinKind
+from tests.toolchains.python_harness import build_files
+
+OLD = "a" * 40
+NEW = "b" * 40
+ADDRESS = "https://example.test/acme/lib.git"
+LIBRARY = Library("Acme/Lib", build_files({"pyproject.toml": '[project]\nname = "My_Lib"\n'}))
+SOURCES = '[project]\ndependencies = ["my-lib"]\n[tool.uv.sources'
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ("", ">=1.2.0"),
+        (">= 1.0, <2", ">= 1.2.0, <2"),
+        (">1.0", ">=1.2.0"),
+        (">=1.10", ">=1.10"),
+        ("==1.0", "==1.2.0"),
+        ("==1.*", "==1.*,>=1.2.0"),
+        ("<1.1", "<1.1,>=1.2.0"),
+        ("~=1.0", "~=1.2"),
+        ("~=1.0.0", "~=1.0.0,>=1.2.0"),
+    ],
+)
+def test_lower_bound_is_raised_and_an_upper_bound_stays(before, after):
+    assert raise_lower_bound(before, "1.2.0") == after
+
+
+MOVES = [
+    (
+        "requirements.txt",
+        "\ufeffMy.Lib[a, b] ==«1.0|1.2» ; os_name == 'nt'  # my-lib==1.0\r\nmy-lib-x==1\r\n",
+    ),
+    ("requirements/dev.txt", "-r base.txt\nmy_lib«|>=1.2»  # why\n"),
+    ("requirements.txt", f"my-lib @ git+{ADDRESS}@«v1.0|{NEW}» ; os_name == 'nt'\n"),
+    ("requirements.txt", f"-e git+ssh://git@example.test/acme/lib.git«|@{NEW}»#egg=my-lib\r\n"),
+    ("requirements.txt", f"git+http://127.0.0.1:8030/acme/lib@«feature/x|{NEW}»\n"),
+    (
+        "pyproject.toml",
+        (
+            '[project]\r\nkeywords = ["my-lib"] # it\'s "my-lib>=1"\r\ndescription = """\r\n"my-lib"\r\n"""\r\n'
+            'dependencies = [\r\n  "my-lib (>=«1.0|1.2»); os_name == \\"nt\\"",\r\n]\r\n'
+            "[dependency-groups]\r\n\"a.b\" = ['my-lib[x]«|>=1.2»', {include-group = 'my-lib'}]\r\n"
+        ),
+    ),
+    (
+        "pyproject.toml",
+        f'{SOURCES}]\nmy-lib = {{ git = "{ADDRESS}", «tag = "v1|rev = "{NEW}»" }}\n',
+    ),
+    ("pyproject.toml", f'{SOURCES}]\n"my-lib" = {{«branch="x|rev="{NEW}»", git="{ADDRESS}"}}\n'),
+    ("pyproject.toml", f'{SOURCES}]\nmy-lib = [{{ git = "{ADDRESS}"«|, rev = "{NEW}"» }}]\n'),
+    ("pyproject.toml", f"{SOURCES}.my-lib]\r\ngit = '{ADDRESS}'«|\r\nrev = '{NEW}'» # ours\r\n"),
+    ("pyproject.toml", f'{SOURCES}]\nmy-lib.git = "{ADDRESS}"«|\nmy-lib.rev = "{NEW}"»\n'),
+    (
+        "setup.py",
+        'NEEDS = ["é", "my-lib>=«1|1.2»"]\nsetup(keywords=["my-lib"], install_requires=NEEDS)',
+    ),
+    (
+        "setup.cfg",
+        "[metadata]\nkeywords =\n my-lib\n[options]\ninstall_requires =\n my-lib>=«1|1.2»\n",
+    ),
+]
+"""Manifests in which ``«before|after»`` marks what a move changes."""
+
+
+def split_versions(marked):
+    """Return the text before the move, and after it."""
+    return tuple(
+        re.sub(r"«(.*?)\|(.*?)»", side, marked, flags=re.DOTALL) for side in (r"\1", r"\2")
+    )
+
+
+@pytest.mark.parametrize(("path", "marked"), MOVES, ids=range(len(MOVES)))
+def test_move_changes_only_the_pin_and_the_guard_accepts_nothing_more(path, marked):
+    before, after = split_versions(marked)
+    files = build_files({path: before})
+    pin = find_pin(files, LIBRARY)
+
+    def is_accepted(text):
+        return Pip().moves_only_pins(files, build_files({path: text}), [pin.package])
+
+    assert Pip().plan_move(files, pin, NEW if NEW in after else "1.2").edits == {path: after}
+    assert is_accepted(after)
+    assert not is_accepted(f"{after}\n# more")
+    if NEW in after:
+        assert not is_accepted(after.replace("acme/", "other/"))
+        assert not is_accepted(after.replace(NEW, "unreviewed"))
+    else:
+        assert not is_accepted(after.replace("1.2", f"1.2 @ git+{ADDRESS}@{NEW}"))
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [
+        {"requirements.txt": "-e ../lib\nmy-lib @ file:///lib\n"},
+        {"requirements.txt": "my-lib @ git+https://example.test/fork/lib.git\n"},
+        {"requirements.txt": f"part @ git+{ADDRESS}#subdirectory=part\n"},
+        {"examples/requirements.txt": "my-lib\n", "setup.py": ""},
+        {"pyproject.toml": f'{SOURCES}]\nmy-lib = {{ path = "../lib" }}\n'},
+        {"pyproject.toml": f"{SOURCES}]\n", "poetry.lock": ""},
+        {
+            "pyproject.toml": "",
+            "uv.lock": '[[package]]\nname = "my-lib"\nsource = { editable = "../lib" }',
+        },
+        {
+            "pyproject.toml": "",
+            "uv.lock": f'[[package]]\nname = "-x"\nsource = {{ git = "{ADDRESS}#{OLD}" }}',
+        },
+    ],
+)
+def test_folder_fork_or_other_project_is_no_pin(texts):
+    assert find_pin(build_files(texts), LIBRARY) is None
+
+
+@pytest.mark.parametrize(
+    ("install", "python", "needs_variable"),
+    [
+        (".venv/Scripts/python.exe -m pip install .", ".venv/Scripts/python.exe", False),
+        (r"env\Scripts\pip.exe install .", r"env\Scripts\python.exe", False),
+        ("py -3.12 -m pip install .", "py -3.12", True),
+        ("uv pip sync requirements.txt", "uv run --no-project python", False),
+    ],
+)
+def test_link_runs_with_the_python_of_the_setup(install, python, needs_variable):
+    files = build_files({"requirements.txt": "my-lib"})
+    stand_in = StandIn(find_pin(files, LIBRARY), LIBRARY, PureWindowsPath("D:/trees/lib"), NEW)
+    setup = [tuple(install.split()), ("make", "assets")]
+
+    link = Pip().plan_link(LinkRequest(PureWindowsPath("D:/trees/app"), files, setup, [stand_in]))
+
+    assert link.commands[0][:-1] == tuple(python.split())
+    assert ("PYTHONPATH" in link.variables) == needs_variable
+
+
+def format_entry(name, version, *dependencies):
+    wheel = f"https://files.example.test/{name.replace('-', '_')}-{version}-py3-none-any.whl"
+    return f"""
+[[package]]
+name = "{name}"
+version = "{version}"
+source = {{ registry = "https://example.test/simple" }}
+dependencies = [{", ".join(f'{{ name = "{other}" }}' for other in dependencies)}]
+wheels = [{{ url = "{wheel}", hash = "sha256:{name}{version}" }}]
+"""
+
+
+def format_lock(bound, *entries):
+    return f"""\
+version = 1
+revision = 3
+requires-python = ">=3.11"
+
+[[package]]
+name = "app"
+version = "0.1"
+source = {{ editable = "." }}
+dependencies = [{{ name = "my-lib" }}, {{ name = "other" }}]
+
+[package.metadata]
+requires-dist = [{{ name = "my-lib", specifier = ">={bound}" }}, {{ name = "other", specifier = ">=5" }}]
+{format_entry("other", "5")}{"".join(entries)}"""
+
+
+OLD_LOCK = format_lock(
+    "1.0",
+    format_entry("my-lib", "1.0", "dropped", "raised"),
+    format_entry("dropped", "1"),
+    format_entry("raised", "1"),
+)
+NEW_LOCK = format_lock(
+    "1.2",
+    format_entry("my-lib", "1.2", "added", "raised"),
+    format_entry("added", "7"),
+    format_entry("raised", "2"),
+)
+
+
+def is_lock_accepted(after, before=OLD_LOCK):
+    versions = (build_files({"uv.lock": text}) for text in (before, after))
+    return Uv().moves_only_pins(*versions, ["my-lib"])
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("", ""),
+        ("revision = 3", "revision = 5"),
+        ('{ editable = "." }', '{ editable = "." }\ndefault-groups = ["tests"]'),
+        ('{ name = "other" }', '{ name = "other", marker = "os_name == \'nt\'" }'),
+        ('other5" }', 'other5", upload-time = "2026-01-01T00:00:00Z" }'),
+        (
+            'other5" }',
+            'other5" }, { url = "https://files.example.test/other-5-cp315-none-any.whl" }',
+        ),
+    ],
+)
+def test_guard_accepts_needed_lock_entries_and_what_another_uv_rewrites(old, new):
+    assert old in NEW_LOCK
+    assert is_lock_accepted(NEW_LOCK.replace(old, new))
+
+
+SPOILED = {
+    "another version": (format_entry("other", "5"), format_entry("other", "6")),
+    "another package": (
+        format_entry("other", "5"),
+        format_entry("other", "5") + format_entry("x", "1"),
+    ),
+    "an entry twice": (format_entry("other", "5"), format_entry("other", "5") * 2),
+    "a removed package": (format_entry("other", "5"), ""),
+    "a hash": ("sha256:other5", "sha256:forged"),
+    "a replaced wheel": ("other-5-py3", "other-5-1-py3"),
+    "the host of a wheel": ("files.example.test/my_lib", "elsewhere.test/my_lib"),
+    "a wheel of another package": ("my_lib-1.2", "stranger-1.2"),
+    "the registry": (
+        '1.2"\nsource = { registry = "https://',
+        '1.2"\nsource = { registry = "https://x.',
+    ),
+    "a new git source": ('"7"\nsource = { registry', '"7"\nsource = { git'),
+    "a new folder": ('"7"\nsource = { registry', '"7"\nsource = { directory'),
+    "a dependency of the app": ('{ name = "other" }', '{ name = "other" }, { name = "added" }'),
+    "another range": ('">=5"', '">=4"'),
+    "the Python": (">=3.11", ">=3.12"),
+    "the syntax": ("[package.metadata]", "[package.metadata"),
+}
+
+
+@pytest.mark.parametrize("what", SPOILED)
+def test_guard_refuses_a_lock_file_that_changes_more(what):
+    assert SPOILED[what][0] in NEW_LOCK
+    assert not is_lock_accepted(NEW_LOCK.replace(*SPOILED[what]))
+
+
+def test_guard_refuses_a_newer_dependency_of_a_library_that_has_not_moved():
+    assert not is_lock_accepted(
+        OLD_LOCK.replace(format_entry("raised", "1"), format_entry("raised", "2"))
+    )
+
+
+def test_guard_accepts_a_locked_commit_only_from_the_same_repository():
+    entry = '[[package]]\nname = "my-lib"\nversion = "1"\nsource = {{ git = "{}" }}\n'
+    before = format_lock("1", entry.format(f"{ADDRESS}?tag=v1#{OLD}"))
+    after = format_lock("1", entry.format(f"{ADDRESS}?rev={NEW}#{NEW}"))
+
+    assert is_lock_accepted(after, before)
+    assert not is_lock_accepted(after.replace("acme/", "other/"), before)
+    assert not is_lock_accepted(after.replace("?rev", "?subdirectory=x&rev"), before)
+
+
+@pytest.mark.parametrize("row", [Uv(), Pip()], ids=["uv", "pip"])
+def test_guard_refuses_a_new_file_and_a_changed_setting(row):
+    empty, old, new = (
+        build_files(texts)
+        for texts in (
+            {},
+            {"pyproject.toml": "[tool.uv]\n"},
+            {"pyproject.toml": "[tool.uv]\na = 1\n"},
+        )
+    )
+
+    assert not any(row.moves_only_pins(*pair, ["my-lib"]) for pair in ((empty, old), (old, new)))
+
+
+@given(
+    st.sampled_from(
+        [*((path, split_versions(text)[0]) for path, text in MOVES), ("uv.lock", OLD_LOCK)]
+    ),
+    st.integers(0, 900),
+    st.integers(0, 20),
+    st.sampled_from(
+        ["", "1", "[]", "{}", "{", "}", '"', "'''", "\n", "\\", "\0", "[[x]]", "#", "é"]
+    ),
+)
+def test_damaged_file_raises_nothing(manifest, position, length, insertion):
+    path, text = manifest
+    start = position % len(text)
+    whole = {"pyproject.toml": "", "test_a.py": "", path: text}
+    files = build_files(whole | {path: text[:start] + insertion + text[start + length :]})
+    for row in (Uv(), Pip()):
+        row.propose_commands(files, lambda _: True)
+        row.moves_only_pins(build_files(whole), files, ["my-lib"])
+        if pin := row.find_pin(files, LIBRARY):
+            row.plan_move(files, pin, NEW if pin.kind is PinKind.COMMIT else "1.2")
+            stand_in = StandIn(pin, Library("acme/lib", files), PureWindowsPath("lib"), NEW)
+            row.plan_link(LinkRequest(PureWindowsPath("app"), files, (), [stand_in]))
