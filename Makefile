@@ -226,7 +226,7 @@ $(FUZZ)/atheris/.installed: | $(BIN)/python
 reach: setup ## which lines and branches of the consensus core simulated groups reach by themselves
 	@$(BIN)/python -m tests.lab.simulation.reach 1 40 95 95
 
-clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed $(CLIENTS)/mcp/.installed $(CLIENTS)/mini/.installed ## install clients of GitHub, MCP and Yjs, Mermaid and mini-swe-agent, which some long tests use (needs npm)
+clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed $(CLIENTS)/mcp/.installed $(CLIENTS)/mini/.installed $(CLIENTS)/pnpm/.installed ## install clients of GitHub, MCP and Yjs, Mermaid, mini-swe-agent, pnpm and Go, which some long tests use (needs npm)
 
 # They run on Node 20 and later.
 $(CLIENTS)/.installed: Makefile | $(BIN)/python
@@ -257,6 +257,14 @@ $(CLIENTS)/mini/.installed: Makefile | $(UV)
 	  $(BIN)/python -m pip --python $(@D)/bin/python install --quiet $(MINI)
 	@touch $@
 MINI := mini-swe-agent==2.4.6 litellm==1.108.35
+
+# Package managers for tests/toolchains. Without Go, micromamba or conda, the tests of Go are skipped.
+$(CLIENTS)/pnpm/.installed: Makefile | $(CLIENTS)/.installed
+	@echo 'Installing pnpm and Go into $(CLIENTS)'
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) pnpm@12.31.0
+	@command -v go >/dev/null || [ -z "$(CONDA)" ] || [ -d $(CLIENTS)/go ] || \
+	  $(CONDA_CREATE) go-nocgo=1.26 --prefix "$(abspath $(CLIENTS))/go" >/dev/null
+	@touch $@
 
 AGENTS := $(CLIENTS)/agents
 test-agents: setup $(AGENTS)/.installed ## seven real coding agents with a scripted model, without a network; ONLY=kilo for one (2.3 GB; needs Linux on x86-64, iproute2, and micromamba or conda)

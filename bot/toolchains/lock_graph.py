@@ -39,6 +39,11 @@ class LockGraph:
         self.contents.setdefault(package, set()).add(content)
         self.dependencies.setdefault(package, set()).update(dependencies)
 
+    def find_missing(self) -> set[LockedPackage]:
+        """Return the packages that others depend on, but that have no entry."""
+        used = {edge.package for edges in self.dependencies.values() for edge in edges}
+        return used - self.contents.keys()
+
     def find_reachable(self, starts: Iterable[LockedPackage]) -> set[LockedPackage]:
         """Return ``starts`` and all that they depend on, directly or not."""
         reached: set[LockedPackage] = set()
@@ -64,7 +69,8 @@ def changes_only_needed(before: LockGraph, after: LockGraph, names: Collection[s
     # A version that is replaced for all its dependents takes its own dependencies along.
     replaced = {old for old in removed if any(old.name == new.name for new in added)}
     return (
-        all((package.name, package.source) in old_sources for package in new_pins)
+        after.find_missing() <= before.find_missing()
+        and all((package.name, package.source) in old_sources for package in new_pins)
         and all(package.source in before.registries for package in added - new_pins)
         and added - new_pins <= _find_newly_required(before, after, needed_after)
         and removed <= needed_before | before.find_reachable(replaced)

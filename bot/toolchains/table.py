@@ -3,13 +3,16 @@
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
+from bot.toolchains.cargo.row import Cargo
+from bot.toolchains.go.row import Go
 from bot.toolchains.node.npm import Npm
+from bot.toolchains.node.pnpm import Pnpm
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles, Toolchain
 
-TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Pip(), Npm())
+TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
 
 

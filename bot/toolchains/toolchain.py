@@ -90,7 +90,7 @@ class PinMove:
     """What moves one pin in a fresh checkout in which no set-up has run."""
 
     edits: Mapping[str, str] = field(default_factory=dict)
-    """The new text of each manifest that changes, by its path. It is written before the commands run."""
+    """The new text of each manifest or lock file that changes, by its path. It is written before the commands run."""
     commands: tuple[Command, ...] = ()
     """The commands that update the lock file, with install scripts off."""
 

@@ -127,7 +127,7 @@ class Workbench:
         self.kit.run(tree, "git", "commit", "--message=Move the pin")
         self.kit.run(self.locate("app"), "git", "pull", "--no-recurse-submodules", str(tree))
         after = self.read_files(tree)
-        assert after.names == before.names
+        assert {*after.names} - {*before.names} <= {"pnpm-workspace.yaml"}
         assert not any(self.origins.name in text for text in after.texts.values())
         same = {path for path, text in before.texts.items() if after.texts.get(path) == text}
         same.discard(".gitmodules")

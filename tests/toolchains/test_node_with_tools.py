@@ -7,12 +7,13 @@ import pytest
 
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.npm import APP_TEST, DOUBLE, HALF, NpmKit, format_manifest
+from tests.toolchains.kits.pnpm import PnpmKit
 from tests.toolchains.rows_harness import HOST, Workbench
 
 USES_HALF = "require('assert').equal(require('{}').half(4), 2);\n"
 
 
-@pytest.fixture(params=[NpmKit])
+@pytest.fixture(params=[NpmKit, PnpmKit])
 def bench(request, tmp_path):
     with request.param(tmp_path / "kit") as kit:
         bench = Workbench(kit, tmp_path)
@@ -57,6 +58,8 @@ def test_link_builds_a_library_of_a_lower_version_with_new_dependencies_and_sees
         dependencies={"divide": "^1.0.0"},
         devDependencies={"compiler": "^1.0.0"},
     )
+    write_files(bench.locate("lib"), {"package.json": manifest})
+    bench.kit.run(bench.locate("lib"), *bench.kit.write_lock)
     source = "exports.half = (number) => require('divide')(number, 2);\n"
     bench.commit(
         "lib", {"package.json": manifest, "build.js": "require('compiler');", "source.txt": source}
@@ -224,3 +227,35 @@ def test_npm_links_and_moves_with_each_format_of_the_lock_file_or_none(bench, op
     before, after = bench.move_and_test("1.1.0")
 
     assert ("resolved" in str(after.texts)) == ("resolved" in str(before.texts))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("bench", [PnpmKit], indirect=True)
+def test_pnpm_links_and_moves_a_pin_in_a_catalog(bench):
+    settings = "# Déjà vu\npackages: []\ncatalog:\n  lib: '>=1.0.0' # ours\n"
+    seed_app(
+        bench,
+        USES_HALF.format("lib"),
+        {"pnpm-workspace.yaml": settings},
+        dependencies={"lib": "catalog:"},
+    )
+    bench.commit("lib", bench.kit.library_change)
+    bench.test_with_link("lib")
+    publish(bench, "lib", "1.1.0", HALF)
+    publish(bench, "lib", "1.2.0")
+
+    _, after = bench.move_and_test("1.1.0")
+
+    assert after.texts["pnpm-workspace.yaml"].startswith(settings.replace("1.0.0", "1.1.0"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("bench", [PnpmKit], indirect=True)
+def test_pnpm_on_another_machine_installs_a_pin_that_moved_to_a_release_of_today(bench):
+    seed_app(bench, USES_HALF.format("lib"), devDependencies={"lib": "^1.0.0"})
+    publish(bench, "lib", "1.1.0", HALF)
+    bench.move_and_test("1.1.0")
+
+    shutil.rmtree(bench.kit.environment["XDG_CACHE_HOME"])
+
+    bench.kit.run(bench.check_out(), *bench.kit.setup[0])

@@ -3,12 +3,15 @@
 import pytest
 
 from bot.vocabulary import PinKind
+from tests.toolchains.kits.cargo import CargoGitKit, CargoKit
+from tests.toolchains.kits.go import GoCommitKit, GoKit
 from tests.toolchains.kits.npm import NpmGitKit, NpmKit
+from tests.toolchains.kits.pnpm import PnpmGitKit, PnpmKit
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.rows_harness import Workbench
 
 QUICK_KITS = [SubmoduleKit, NpmKit]
-LONG_KITS = [NpmGitKit]
+LONG_KITS = [NpmGitKit, PnpmKit, PnpmGitKit, GoKit, GoCommitKit, CargoKit, CargoGitKit]
 
 
 @pytest.mark.parametrize(

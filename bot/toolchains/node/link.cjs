@@ -85,5 +85,44 @@ function installWithNpm(folder, links) {
   }
 }
 
+// Without its lock file, pnpm keeps the versions that are installed, and a hook can replace specifiers.
+function installWithPnpm(folder, links, prefix) {
+  const replacements = links.map((link) => ({ ...link, specifier: `file:${path.resolve(folder, link.file)}` }));
+  const hook = `module.exports = { hooks: { readPackage: (manifest) =>
+    (${replaceSpecifiers})(manifest, ${JSON.stringify(replacements)}) } };`;
+  fs.writeFileSync(path.join(folder, prefix, "hook.cjs"), hook);
+  // pnpm notes there each release that is less than a day old.
+  const settingsFile = path.join(folder, "pnpm-workspace.yaml");
+  const settings = fs.existsSync(settingsFile) ? fs.readFileSync(settingsFile) : undefined;
+  try {
+    const isInstalled = fs.existsSync(path.join(folder, "node_modules"));
+    if (!isInstalled && fs.existsSync(path.join(folder, "pnpm-lock.yaml"))) {
+      run(folder, "pnpm install --frozen-lockfile --ignore-scripts");
+    }
+    const options = `--config.lockfile=false --config.global-pnpmfile=${prefix}/hook.cjs`;
+    run(folder, `pnpm install --no-frozen-lockfile ${options}`);
+    if (!isInstalled) run(folder, "pnpm rebuild --recursive --pending");
+  } finally {
+    if (settings) fs.writeFileSync(settingsFile, settings);
+    else fs.rmSync(settingsFile, { force: true });
+  }
+}
+
+// This runs inside pnpm, for the manifest of each project and package.
+function replaceSpecifiers(manifest, replacements) {
+  for (const { name, specifier, exceptions } of replacements) {
+    if (exceptions.includes(`${manifest.name}@${manifest.version}`)) continue;
+    for (const section of ["dependencies", "devDependencies", "optionalDependencies"]) {
+      if (manifest[section]?.[name] !== undefined) manifest[section][name] = specifier;
+    }
+    // A peer dependency that nobody provides would come from the registry.
+    if (manifest.peerDependencies?.[name] !== undefined) {
+      delete manifest.peerDependencies[name];
+      manifest.dependencies = { ...manifest.dependencies, [name]: specifier };
+    }
+  }
+  return manifest;
+}
+
 standIns.forEach(pack);
 install(process.argv[2], process.cwd(), path.join(__dirname, "archives"), standIns);

@@ -1,7 +1,9 @@
 """The row of npm."""
 
 from collections.abc import Callable, Collection
+from functools import partial
 
+from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.node.link import is_other_series, plan_script_link
 from bot.toolchains.node.npm_lock import (
@@ -12,19 +14,17 @@ from bot.toolchains.node.npm_lock import (
 )
 from bot.toolchains.node.package_json import (
     MANIFEST,
-    Table,
-    as_table,
-    find_dependency,
-    get_text,
+    find_package_pin,
     has_test_script,
+    list_declared,
     list_dependencies,
-    list_members,
     move_in_manifests,
     moves_only_in_manifest,
     parse_json,
     read_manifest,
+    read_members,
 )
-from bot.toolchains.node.specifiers import is_range, read_pinned
+from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.toolchain import (
     Command,
     Library,
@@ -36,6 +36,7 @@ from bot.toolchains.toolchain import (
     Proposal,
     Toolchain,
 )
+from bot.toolchains.unchecked import Table, as_table, get_text
 
 _LOCK_FILES = ("npm-shrinkwrap.json", "package-lock.json")
 """The lock files, of which npm reads the first that exists."""
@@ -76,22 +77,12 @@ class Npm(Toolchain):
         )
 
     def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
-        declared = _list_declared(files)
+        members = _read_members(files)
+        # npm takes a member of the workspace for a range, without asking the registry.
+        local_names = {get_text(manifest, "name") for manifest in members.values()}
+        declared = [pair for pair in list_declared(files, members) if pair[0] not in local_names]
         locked = [(name, specifier) for _, name, specifier in _list_locked(files)]
-        # A member of the workspace, or a folder, hides a package of the same name.
-        declared_names = {name for name, _ in declared}
-        local_names = {get_text(manifest, "name") for manifest in _read_members(files).values()}
-        candidates = declared + [pair for pair in locked if pair[0] not in declared_names]
-        found = find_dependency(
-            (pair for pair in candidates if pair[0] not in local_names), library
-        )
-        if found is None:
-            return None
-        package, kind = found
-        pinned = (
-            read_pinned(specifier, kind) for name, specifier in locked + declared if name == package
-        )
-        return Pin(self.name, package, kind, next(filter(None, pinned), ""))
+        return find_package_pin(self.name, library, declared, locked)
 
     def plan_link(self, request: LinkRequest) -> Link:
         locked = _list_locked(request.files)
@@ -151,15 +142,10 @@ class Npm(Toolchain):
     def moves_only_pins(
         self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
     ) -> bool:
-        if before.texts.keys() != after.texts.keys() or before.submodules != after.submodules:
-            return False
-        return all(
-            old == after.texts[path] or _moves_only_in_file(path, old, after.texts[path], packages)
-            for path, old in before.texts.items()
-        )
+        return accepts_each_change(before, after, partial(_moves_only_in_file, packages))
 
 
-def _moves_only_in_file(path: str, before: str, after: str, packages: Collection[str]) -> bool:
+def _moves_only_in_file(packages: Collection[str], path: str, before: str, after: str) -> bool:
     if path in _LOCK_FILES:
         return moves_only_in_lock(parse_json(before), parse_json(after), packages)
     return f"/{path}".endswith(f"/{MANIFEST}") and moves_only_in_manifest(before, after, packages)
@@ -174,15 +160,8 @@ def _read_lock(files: ProjectFiles) -> Table:
 
 
 def _read_members(files: ProjectFiles) -> dict[str, Table]:
-    """Return the manifest of each member of the workspace, by its folder."""
     workspaces = read_manifest(files).get("workspaces")
-    members = list_members(files, as_table(workspaces).get("packages", workspaces))
-    return {member: read_manifest(files, f"{member}/{MANIFEST}") for member in members}
-
-
-def _list_declared(files: ProjectFiles) -> list[tuple[str, str]]:
-    manifests = (read_manifest(files), *_read_members(files).values())
-    return [dependency for manifest in manifests for dependency in list_dependencies(manifest)]
+    return read_members(files, as_table(workspaces).get("packages", workspaces))
 
 
 def _list_locked(files: ProjectFiles) -> list[tuple[str, str, str]]:

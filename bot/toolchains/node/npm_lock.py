@@ -7,16 +7,13 @@ from collections.abc import Collection, Mapping
 from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, changes_only_needed
 from bot.toolchains.node.package_json import (
     NAME_PATTERN,
-    Table,
-    as_table,
-    get_text,
     list_dependencies,
     moves_only_specifiers,
-    omit_keys,
 )
 from bot.toolchains.node.specifiers import VERSION_PATTERN, parse_git_specifier
+from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys
 
-_DEFAULT_REGISTRY = "registry "
+DEFAULT_REGISTRY = "registry "
 """The source of an entry without ``resolved``, which comes from the registry that the user has configured."""
 _DESCRIPTIVE_KEYS = (
     *("dev", "devOptional", "optional", "peer", "extraneous"),
@@ -56,9 +53,7 @@ def get_installed_name(location: str) -> str:
 
 
 def get_specifier(location: str, entry: Table) -> str:
-    """Return the version of an entry that comes from a registry, and else its address."""
-    is_from_registry = _identify(location, entry).source.startswith(_DEFAULT_REGISTRY)
-    return get_text(entry, "version" if is_from_registry else "resolved") or "file:"
+    return format_specifier(_identify(location, entry))
 
 
 def moves_only_in_lock(before: Table, after: Table, packages: Collection[str]) -> bool:
@@ -107,8 +102,8 @@ def _list_downloads(entries: Mapping[str, Table]) -> set[tuple[LockedPackage, st
 def _build_graph(entries: Mapping[str, Table]) -> LockGraph:
     packages = {location: _identify(location, entry) for location, entry in entries.items()}
     sources = {package.source for package in packages.values()}
-    graph = LockGraph(registries={_DEFAULT_REGISTRY})
-    graph.registries.update(source for source in sources if source.startswith(_DEFAULT_REGISTRY))
+    graph = LockGraph(registries={DEFAULT_REGISTRY})
+    graph.registries.update(source for source in sources if source.startswith(DEFAULT_REGISTRY))
     for location, entry in entries.items():
         dependencies = [
             Dependency(name, packages[found], specifier)
@@ -136,22 +131,38 @@ def _resolve(locations: Collection[str], dependent: str, name: str) -> str | Non
 def _identify(location: str, entry: Table) -> LockedPackage:
     name = get_installed_name(location)
     if not name:
-        return LockedPackage(location, "", "folder")
-    version = get_text(entry, "version")
-    resolved = get_text(entry, "resolved")
+        return LockedPackage(f"./{location}", "", "folder")
+    if entry.get("link"):
+        return LockedPackage(name, "", f"link {entry.get('resolved')}")
     published_name = get_text(entry, "name") or name
-    if not entry.get("link") and (address := parse_git_specifier(resolved)):
-        return LockedPackage(name, resolved.partition("#")[2], f"git {address}")
-    registry, separator, file = resolved.partition(f"/{published_name}/")
-    is_in_registry = not resolved or (
-        resolved.startswith(("https://", "http://"))
-        and separator
-        and version in file
+    package = identify_download(
+        published_name, get_text(entry, "version"), get_text(entry, "resolved")
+    )
+    # An alias installs another package of the registry under this name, so it is another source.
+    is_alias = published_name != name and package.source.startswith(DEFAULT_REGISTRY)
+    source = f"alias {published_name} {package.source}" if is_alias else package.source
+    return LockedPackage(name, package.version, source)
+
+
+def identify_download(name: str, version: str, address: str) -> LockedPackage:
+    """Return the package that is downloaded from ``address``, or from the user's registry if that is empty."""
+    if repository := parse_git_specifier(address):
+        return LockedPackage(name, address.partition("#")[2], f"git {repository}")
+    registry, _, file = address.partition(f"/{name}/")
+    is_in_registry = not address or (
+        address.startswith(("https://", "http://"))
         and re.fullmatch(r"[\w@+./-]+", file)
         and ".." not in file
+        and version in file
     )
-    if not is_in_registry or entry.get("link") or not VERSION_PATTERN.fullmatch(version):
-        return LockedPackage(name, version, f"other {resolved}")
-    # An alias installs another package under this name, so it is another source.
-    alias = f"alias {published_name} " if published_name != name else ""
-    return LockedPackage(name, version, f"{alias}{_DEFAULT_REGISTRY}{registry}")
+    if is_in_registry and VERSION_PATTERN.fullmatch(version):
+        return LockedPackage(name, version, f"{DEFAULT_REGISTRY}{registry}")
+    return LockedPackage(name, version, f"other {address}")
+
+
+def format_specifier(package: LockedPackage) -> str:
+    """Return the specifier of exactly this package if it comes from a registry or from git, and else ``file:``."""
+    kind, _, place = package.source.partition(" ")
+    if kind == "git":
+        return f"git://{place}#{package.version}"
+    return package.version if package.source.startswith(DEFAULT_REGISTRY) else "file:"

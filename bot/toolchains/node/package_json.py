@@ -2,26 +2,24 @@
 
 import json
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from fnmatch import fnmatchcase
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from bot.toolchains.node.specifiers import (
     is_moved_specifier,
     is_range,
     move_specifier,
     parse_git_specifier,
+    read_pinned,
 )
-from bot.toolchains.toolchain import Library, ProjectFiles
+from bot.toolchains.toolchain import Library, Pin, ProjectFiles
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys
+from bot.toolchains.workspaces import list_members
 from bot.vocabulary import PinKind
 
 MANIFEST = "package.json"
 SECTIONS = ("dependencies", "devDependencies", "optionalDependencies", "peerDependencies")
 NAME_PATTERN = re.compile(r"(?:@\w[\w.-]*/)?\w[\w.-]*", re.ASCII)
-_FOLDER_PATTERN = re.compile(r"[\w@][\w.@-]*(?:/[\w@][\w.@-]*)*", re.ASCII)
 _KEY_PATTERN = re.compile(r'[\s,]*("(?:[^"\\]|\\.)*")\s*:\s*')
-
-Table = Mapping[str, object]
-"""An object of JSON or YAML whose values have not been checked."""
 
 
 def parse_json(text: str) -> Table:
@@ -30,21 +28,6 @@ def parse_json(text: str) -> Table:
         return as_table(json.loads(text.removeprefix("\ufeff")))
     except (ValueError, RecursionError):
         return {}
-
-
-def as_table(value: object) -> Table:
-    """Return ``value`` if it is an object, and else an empty one."""
-    is_table = isinstance(value, dict) and all(isinstance(key, str) for key in value)
-    return value if isinstance(value, dict) and is_table else {}
-
-
-def get_text(table: Table, key: str) -> str:
-    value = table.get(key)
-    return value if isinstance(value, str) else ""
-
-
-def omit_keys(table: Table, keys: Collection[str]) -> Table:
-    return {key: value for key, value in table.items() if key not in keys}
 
 
 def read_manifest(files: ProjectFiles, path: str = MANIFEST) -> Table:
@@ -61,29 +44,16 @@ def list_dependencies(manifest: Table) -> list[tuple[str, str]]:
     ]
 
 
-def list_members(files: ProjectFiles, patterns: object) -> list[str]:
-    """Return the folders of the workspace's members, which the list ``patterns`` names."""
-    included: list[str] = []
-    excluded: list[str] = []
-    for pattern in map(str, patterns if isinstance(patterns, list) else ()):
-        cleaned = pattern.removeprefix("!").removeprefix("./").removesuffix("/")
-        (excluded if pattern.startswith("!") else included).append(cleaned)
-    folders = (path.removesuffix(f"/{MANIFEST}") for path in files.texts if f"/{MANIFEST}" in path)
-    return sorted(
-        folder
-        for folder in folders
-        if _FOLDER_PATTERN.fullmatch(folder)
-        and _matches_folder(folder, included)
-        and not _matches_folder(folder, excluded)
-    )
+def read_members(files: ProjectFiles, patterns: object) -> dict[str, Table]:
+    """Return the manifest of each member of the workspace, by its folder."""
+    members = list_members(files, MANIFEST, as_list(patterns))
+    return {member: read_manifest(files, f"{member}/{MANIFEST}") for member in members}
 
 
-def _matches_folder(folder: str, patterns: Iterable[str]) -> bool:
-    return any(
-        fnmatchcase(folder, pattern)
-        and ("**" in pattern or folder.count("/") == pattern.count("/"))
-        for pattern in patterns
-    )
+def list_declared(files: ProjectFiles, members: Mapping[str, Table]) -> list[tuple[str, str]]:
+    """Return the name and the specifier of each dependency of the project and its members."""
+    manifests = (read_manifest(files), *members.values())
+    return [dependency for manifest in manifests for dependency in list_dependencies(manifest)]
 
 
 def has_test_script(manifest: Table) -> bool:
@@ -92,19 +62,27 @@ def has_test_script(manifest: Table) -> bool:
     return bool(script) and "no test specified" not in script
 
 
-def find_dependency(
-    dependencies: Iterable[tuple[str, str]], library: Library
-) -> tuple[str, PinKind] | None:
-    """Return the name under which one of ``dependencies`` is ``library``, and the kind of its pin."""
+def find_package_pin(
+    toolchain: str,
+    library: Library,
+    declared: Sequence[tuple[str, str]],
+    locked: Sequence[tuple[str, str]],
+) -> Pin | None:
+    """Return the pin of ``library`` among the names and specifiers of the manifests, or else of the lock file."""
     package = get_text(read_manifest(library.files), "name")
-    for name, specifier in dependencies:
-        if not NAME_PATTERN.fullmatch(name):
-            continue
+    declared_names = {name for name, _ in declared}
+    transitive = [(name, specifier) for name, specifier in locked if name not in declared_names]
+    for name, specifier in (*declared, *transitive):
         address = parse_git_specifier(specifier)
         if address and address.repository == library.repository.lower():
-            return name, PinKind.COMMIT
-        if name == package and is_range(specifier):
-            return name, PinKind.RELEASE
+            kind = PinKind.COMMIT
+        elif name == package and is_range(specifier):
+            kind = PinKind.RELEASE
+        else:
+            continue
+        pinned = (read_pinned(text, kind) for other, text in (*locked, *declared) if other == name)
+        if NAME_PATTERN.fullmatch(name):
+            return Pin(toolchain, name, kind, next(filter(None, pinned), ""))
     return None
 
 

@@ -12,6 +12,9 @@ _LOWER_BOUND_PATTERN = re.compile(
     r"(?P<numbers>\d{1,16}(?:\.\d{1,16}){0,2})(?:\.[xX*])*(?:[-+][\w.+-]+)?",
     re.ASCII,
 )
+_UPPER_BOUND_PATTERN = re.compile(
+    r"(?P<operator><=?| - ) *v?(?P<numbers>\d{1,16}(?:\.\d{1,16}){0,2})", re.ASCII
+)
 _SHORTHAND_PATTERN = re.compile(r"(?:github:)?(\w[\w.-]*/[\w.-]+)", re.ASCII)
 
 
@@ -64,6 +67,16 @@ def is_moved_specifier(old: str, new: str) -> bool:
     commit = new.partition("#")[2]
     targets = [commit] if is_commit_id(commit) else VERSION_PATTERN.findall(new)
     return old == new or any(move_specifier(old, target) == new for target in targets)
+
+
+def is_empty_range(specifier: str) -> bool:
+    """Return whether the upper bound of a range without alternatives is below its lower bound."""
+    match = _UPPER_BOUND_PATTERN.search(specifier)
+    if match is None or "||" in specifier:
+        return False
+    upper = tuple(map(int, match["numbers"].split(".")))
+    lower = _read_lower_bound(specifier)
+    return lower >= upper if match["operator"] == "<" else lower[: len(upper)] > upper
 
 
 def _read_lower_bound(alternative: str) -> tuple[int, ...]:

@@ -88,6 +88,18 @@ def require_program(name: str) -> str:
     return shutil.which(name) or pytest.skip(f"{name} is not installed")
 
 
+def require_client(path: str) -> str:
+    """Return a PATH with the program that ``make clients`` installs at ``path`` in ``.clients``, or skip the test.
+
+    The program may also be on the PATH already.
+    """
+    installed = Path(__file__).parents[3] / ".clients" / path
+    folders = f"{installed.parent}{os.pathsep}{os.environ['PATH']}"
+    if not shutil.which(installed.name, path=folders):
+        pytest.skip(f"{installed.name} is not installed (make clients)")
+    return folders
+
+
 def write_files(folder: Path, files: Mapping[str, str]) -> None:
     """Write each text of ``files`` to its path in ``folder``, with its line ends as they are."""
     for path, text in files.items():

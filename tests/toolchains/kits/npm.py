@@ -2,18 +2,14 @@
 
 import base64
 import hashlib
-import io
 import json
-import tarfile
-import threading
 from collections.abc import Mapping
 from datetime import UTC, datetime
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from urllib.parse import unquote
 
 from bot.vocabulary import PinKind
 from tests.toolchains.kits.kit import Kit, require_program, write_files
+from tests.toolchains.kits.static_server import StaticServer, pack_files
 
 DOUBLE = "exports.double = (number) => number * 2;\n"
 HALF = "exports.half = (number) => number / 2;\n"
@@ -25,48 +21,24 @@ def format_manifest(name: str, version: str = "1.0.0", **fields: object) -> str:
     return json.dumps(manifest, indent=2) + "\n"
 
 
-class NodeRegistry(ThreadingHTTPServer):
-    """A registry whose answers may be cached for five minutes, as those of the public one."""
-
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), _RegistryHandler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
-        self.bodies: dict[str, bytes] = {}
-
+class NodeRegistry(StaticServer):
     def publish(self, files: Mapping[str, str]) -> None:
         """Publish a package with these files, one of which is ``package.json``."""
         manifest = json.loads(files["package.json"])
         name = manifest["name"]
         version = manifest["version"]
-        packed = io.BytesIO()
-        with tarfile.open(fileobj=packed, mode="w:gz") as archive:
-            for path, text in files.items():
-                entry = tarfile.TarInfo(f"package/{path}")
-                entry.size = len(text.encode())
-                archive.addfile(entry, io.BytesIO(text.encode()))
         path = f"/{name}/-/{name.rpartition('/')[2]}-{version}.tgz"
-        self.bodies[path] = packed.getvalue()
+        self.bodies[path] = pack_files("package", files)
         digest = base64.b64encode(hashlib.sha512(self.bodies[path]).digest()).decode()
         download = {"tarball": self.url + path, "integrity": f"sha512-{digest}"}
         index = json.loads(self.bodies.get(f"/{name}", '{"versions": {}, "time": {}}'))
         index["versions"][version] = manifest | {"dist": download}
-        index["time"][version] = index["time"]["modified"] = datetime.now(UTC).isoformat()
+        # pnpm treats a release of the last day differently. Only the library's later ones are that new.
+        is_new = name == "lib" and version >= "1.1.0"
+        published = datetime.now(UTC) if is_new else datetime(2020, 1, 1, tzinfo=UTC)
+        index["time"][version] = index["time"]["modified"] = published.isoformat()
         index |= {"name": name, "dist-tags": {"latest": version}}
         self.bodies[f"/{name}"] = json.dumps(index).encode()
-
-
-class _RegistryHandler(BaseHTTPRequestHandler):
-    def do_GET(self) -> None:
-        body = self.server.bodies.get(unquote(self.path))
-        self.send_response(200 if body else 404)
-        self.send_header("Content-Type", "application/json")
-        self.send_header("Cache-Control", "public, max-age=300")
-        self.send_header("Content-Length", str(len(body or b"")))
-        self.end_headers()
-        self.wfile.write(body or b"")
-
-    def log_message(self, *arguments: object) -> None:
-        pass
 
 
 class NpmKit(Kit):
@@ -80,8 +52,6 @@ class NpmKit(Kit):
     def start(self) -> None:
         require_program("npm")
         self.registry = self.exit_stack.enter_context(NodeRegistry())
-        threading.Thread(target=self.registry.serve_forever, args=(0.05,), daemon=True).start()
-        self.exit_stack.callback(self.registry.shutdown)
         self.environment = {
             "npm_config_registry": self.registry.url,
             "npm_config_cache": str(self.folder / "cache"),

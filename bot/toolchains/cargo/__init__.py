@@ -1,0 +1,1 @@
+"""The row of cargo, and the readers of its files."""

@@ -1,0 +1,1 @@
+"""The row of Go, and the reader of its files."""

@@ -1,0 +1,165 @@
+"""The row of pnpm."""
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from functools import partial
+
+from bot.toolchains.changed_files import accepts_each_change
+from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.node.link import is_other_series, plan_script_link
+from bot.toolchains.node.npm_lock import format_specifier
+from bot.toolchains.node.package_json import (
+    MANIFEST,
+    find_package_pin,
+    has_test_script,
+    list_declared,
+    move_in_manifests,
+    moves_only_in_manifest,
+    read_manifest,
+    read_members,
+)
+from bot.toolchains.node.pnpm_files import (
+    move_in_catalogs,
+    moves_only_in_lock,
+    moves_only_in_settings,
+    parse_yaml,
+    read_catalogs,
+    read_graph,
+)
+from bot.toolchains.node.specifiers import is_empty_range, move_specifier
+from bot.toolchains.toolchain import (
+    Command,
+    Library,
+    Link,
+    LinkRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    Proposal,
+    Toolchain,
+)
+from bot.toolchains.unchecked import Table, get_text
+
+_LOCK_FILE = "pnpm-lock.yaml"
+_SETTINGS_FILE = "pnpm-workspace.yaml"
+_INSTALL_VERBS = ("install", "i", "ci", "add", "update", "prune", "dedupe")
+_MOVE_OPTIONS = ("--lockfile-only", "--ignore-scripts")
+
+
+class Pnpm(Toolchain):
+    """pnpm 9 and later."""
+
+    name = "pnpm"
+    manifests = (MANIFEST, _LOCK_FILE, _SETTINGS_FILE)
+
+    def is_used(self, files: ProjectFiles) -> bool:
+        if manager := get_text(read_manifest(files), "packageManager"):
+            return manager.startswith("pnpm@")
+        return _LOCK_FILE in files.texts or _SETTINGS_FILE in files.texts
+
+    def propose_commands(
+        self, files: ProjectFiles, has_program: Callable[[str], bool]
+    ) -> Proposal | None:
+        if not (has_program("pnpm") and has_test_script(read_manifest(files))):
+            return None
+        option = "--frozen-lockfile" if _LOCK_FILE in files.texts else "--no-lockfile"
+        return Proposal(setup=(("pnpm", "install", option),), test=(("pnpm", "test"),))
+
+    def is_install_command(self, command: Command) -> bool:
+        return (
+            any(word in ("pnpm", "pnpm.cmd") for word in command[:2])  # also after `corepack`
+            and "run" not in command
+            and any(word in _INSTALL_VERBS for word in command)
+        )
+
+    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
+        graph = read_graph(parse_yaml(files.texts.get(_LOCK_FILE, "")))
+        dependents = sorted(graph.dependencies, key=lambda package: package.source != "folder")
+        locked = [
+            (dependency.name, format_specifier(dependency.package))
+            for dependent in dependents
+            for dependency in graph.dependencies[dependent]
+        ]
+        return find_package_pin(self.name, library, _list_declared(files), locked)
+
+    def plan_link(self, request: LinkRequest) -> Link:
+        graph = read_graph(parse_yaml(request.files.texts.get(_LOCK_FILE, "")))
+
+        def list_exceptions(pin: Pin) -> list[str]:
+            return [
+                f"{dependent.name}@{dependent.version}"
+                for dependent, dependencies in graph.dependencies.items()
+                for dependency in dependencies
+                if dependency.name == pin.package
+                and is_other_series(dependency.package.version, pin.current)
+            ]
+
+        return plan_script_link("pnpm", request, list_exceptions)
+
+    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        members = read_members(files, _read_settings(files).get("packages"))
+        edits = move_in_manifests(files, members, pin.package, target)
+        settings = files.texts.get(_SETTINGS_FILE, "")
+        if (moved_settings := move_in_catalogs(settings, pin.package, target)) != settings:
+            edits[_SETTINGS_FILE] = moved_settings
+        if _LOCK_FILE not in files.texts:
+            return PinMove(edits)
+        update_lock = ("pnpm", "install", "--no-frozen-lockfile", *_MOVE_OPTIONS)
+        if is_commit_id(target):
+            return PinMove(edits, (update_lock,))
+        moved = (
+            move_specifier(text, target)
+            for name, text in _list_declared(files)
+            if name == pin.package
+        )
+        if any(map(is_empty_range, moved)):
+            # pnpm 12 ignores an upper bound below the lower one. With the old range, the last command fails.
+            edits = {}
+        exact = f"{pin.package}@{target}"
+        # pnpm takes an exact version only for the manifest, so git keeps that meanwhile. The update lets all
+        # other dependents share this version, and the last run gives the lock file the manifest's range.
+        add = ("pnpm", "add", "--save-exact", "--config.ignore-workspace-root-check=true")
+        keys = ("-e", f"  {exact}:", "-e", f"  '{exact}':")
+        commands = (
+            ("git", "add", "--", MANIFEST),
+            (*add, "--config.catalog-mode=manual", *_MOVE_OPTIONS, exact),
+            ("pnpm", "update", "--recursive", "--no-save", *_MOVE_OPTIONS, pin.package),
+            ("git", "checkout", "--", MANIFEST),
+            update_lock,
+            ("git", "grep", "--quiet", "--fixed-strings", *keys, "--", _LOCK_FILE),
+        )
+        return PinMove(edits, commands)
+
+    def moves_only_pins(
+        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
+    ) -> bool:
+        if _SETTINGS_FILE in after.texts:
+            # pnpm creates this file if it must note a release of the last day.
+            before = replace(before, texts={_SETTINGS_FILE: "{}", **before.texts})
+        return accepts_each_change(before, after, partial(_moves_only_in_file, packages))
+
+
+def _moves_only_in_file(packages: Collection[str], path: str, before: str, after: str) -> bool:
+    if path == _LOCK_FILE:
+        return moves_only_in_lock(before, after, packages)
+    if path == _SETTINGS_FILE:
+        return moves_only_in_settings(before, after, packages)
+    return f"/{path}".endswith(f"/{MANIFEST}") and moves_only_in_manifest(before, after, packages)
+
+
+def _read_settings(files: ProjectFiles) -> Table:
+    return parse_yaml(files.texts.get(_SETTINGS_FILE, ""))
+
+
+def _list_declared(files: ProjectFiles) -> list[tuple[str, str]]:
+    """Return the name and the specifier of each dependency, with the specifiers that the catalogs give."""
+    settings = _read_settings(files)
+    catalogs = read_catalogs(settings)
+    declared = []
+    for name, specifier in list_declared(files, read_members(files, settings.get("packages"))):
+        if specifier.startswith("catalog:"):
+            catalog = catalogs.get(specifier.removeprefix("catalog:") or "default", {})
+            declared.append((name, get_text(catalog, name) or specifier))
+        else:
+            declared.append((name, specifier))
+    return declared

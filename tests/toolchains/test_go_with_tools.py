@@ -1,0 +1,86 @@
+"""The harder links and moves of Go, with the real tool."""
+
+import pytest
+
+from tests.toolchains.kits.go import DOUBLE, HALF, MODULE, GoKit, format_module, format_test
+from tests.toolchains.kits.kit import write_files
+from tests.toolchains.rows_harness import Workbench
+
+DIVIDE = "package divide\n\nfunc By(a, b int) int { return a / b }\n"
+HALF_BY_DIVIDE = 'package lib\n\nimport "example.test/divide"\n\nfunc Half(n int) int { return divide.By(n, 2) }\n'
+
+
+@pytest.fixture
+def bench(tmp_path):
+    with GoKit(tmp_path / "kit") as kit:
+        yield Workbench(kit, tmp_path)
+
+
+def seed_app(bench, folder, imported, *lines):
+    files = {
+        "go.mod": format_module("example.test/app", *lines),
+        "half_test.go": format_test("Half", "lib.Half(4) == 2", imported),
+    }
+    write_files(bench.locate("app") / folder, files)
+    bench.kit.run(bench.locate("app") / folder, "go", "mod", "tidy")
+    bench.commit("app", {})
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("folder", [".", "member"])
+def test_second_major_version_with_a_new_dependency_and_a_later_go_is_linked_and_moved(
+    bench, folder
+):
+    module = f"{MODULE}/v2"
+    bench.kit.publish(module, "2.0.0", {"go.mod": format_module(module), "lib.go": DOUBLE})
+    bench.kit.publish(
+        "example.test/divide",
+        "1.0.0",
+        {"go.mod": format_module("example.test/divide"), "divide.go": DIVIDE},
+    )
+    manifest = format_module(module, "require example.test/divide v1.0.0")
+    if folder == ".":
+        manifest = manifest.replace("go 1.21", "go 1.22.0")
+    else:
+        bench.commit("app", {"go.work": "go 1.21\n\nuse ./member\n"})
+        bench.kit.test = (("go", "test", "-vet=off", "./member/..."),)
+    seed_app(bench, folder, module, f"require {module} v2.0.0")
+    files = {"go.mod": manifest, "lib.go": HALF_BY_DIVIDE}
+    bench.commit("lib", files)
+
+    bench.test_with_link("lib")
+
+    bench.kit.publish(module, "2.1.0", files)
+    bench.kit.publish(module, "2.2.0", files)
+    bench.move_and_test("2.1.0")
+
+
+@pytest.mark.long
+def test_fork_that_replaces_its_original_is_linked_and_moved(bench):
+    original = "example.test/original"
+    files = {"go.mod": format_module(original), "lib.go": DOUBLE}
+    fork = MODULE.removesuffix(".git")
+    bench.kit.publish(fork, "1.0.0", files)
+    seed_app(
+        bench, ".", original, f"require {original} v0.5.0", f"replace {original} => {fork} v1.0.0"
+    )
+    bench.commit("lib", files | {"half.go": HALF})
+
+    bench.test_with_link("lib")
+
+    bench.kit.publish(fork, "1.1.0", files | {"half.go": HALF})
+    bench.move_and_test("1.1.0")
+
+
+@pytest.mark.long
+def test_vendored_library_is_linked_and_vendored_again_by_the_move(bench):
+    bench.seed()
+    bench.kit.run(bench.locate("app"), "go", "mod", "vendor")
+    bench.commit("app", {})
+    bench.commit("lib", bench.kit.library_change)
+
+    bench.test_with_link("lib")
+
+    bench.kit.release(bench.locate("lib"))
+    bench.move("1.1.0")
+    bench.kit.run(bench.check_out(), *bench.kit.test[0])
