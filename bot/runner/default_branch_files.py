@@ -9,7 +9,7 @@ from bot.toolchains.toolchain import ProjectFiles
 from bot.vocabulary import RepoName
 
 _MAX_TEXTS = 30
-"""The most files that are read of one repository. Each takes a request."""
+"""The most files that are read of one repository, from the root down. Each takes a request."""
 
 
 async def fetch_default_branch_files(github: GitHub, repo: RepoName) -> ProjectFiles:
@@ -20,7 +20,7 @@ async def fetch_default_branch_files(github: GitHub, repo: RepoName) -> ProjectF
         raise UnreadableRepository("it is empty, does not exist, or is hidden from your token")
     files = [entry for entry in entries if entry.is_regular_file]
     wanted = [file for file in files if is_read_for_proposal(file.path)]
-    wanted.sort(key=lambda file: ("/" in file.path, "requirements" not in file.path))
+    wanted.sort(key=lambda file: (file.path.count("/"), "requirements" not in file.path))
     texts = {}
     for file in wanted[:_MAX_TEXTS]:
         call = Call(None, "GET", f"{base}/blobs/{quote_path_segment(file.sha)}")

@@ -29,7 +29,7 @@ _PYTHON_PROBE_SECONDS = 30
 
 def is_read_for_proposal(path: str) -> bool:
     """Return whether a proposal may depend on the text of the file ``path``."""
-    return path in _MAKEFILE_NAMES or (path.count("/") <= 1 and is_manifest(path))
+    return path in _MAKEFILE_NAMES or is_manifest(path)
 
 
 def propose_tests(
