@@ -97,6 +97,7 @@ def test_submodules_are_listed_despite_quotes_comments_and_other_sections():
     ("texts", "expected"),
     [
         ({"package-lock.json": "{}"}, ("npm", "ci")),
+        ({"package-lock.json": "{}", "pnpm-workspace.yaml": ""}, ("npm", "ci")),
         ({}, ("npm", "install", "--no-package-lock")),
         ({"pnpm-lock.yaml": ""}, ("pnpm", "install", "--frozen-lockfile")),
         ({"bun.lock": ""}, None),

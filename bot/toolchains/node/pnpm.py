@@ -55,7 +55,8 @@ class Pnpm(Toolchain):
     def is_used(self, files: ProjectFiles) -> bool:
         if manager := get_text(read_manifest(files), "packageManager"):
             return manager.startswith("pnpm@")
-        return _LOCK_FILE in files.texts or _SETTINGS_FILE in files.texts
+        has_npm_lock = "package-lock.json" in files.names
+        return _LOCK_FILE in files.texts or (_SETTINGS_FILE in files.texts and not has_npm_lock)
 
     def propose_commands(
         self, files: ProjectFiles, has_program: Callable[[str], bool]
