@@ -122,7 +122,7 @@ async def _measure_ecos(case: Case, repetition: int) -> Measures:
         changes = await case.workspace.collect_changes()
     with _record_time(measures, "check_ms"):
         diff = await read_diff(case.clone, case.base, changes.commit)
-        findings = await check_changes(case.clone, [diff], {}, RULES)
+        findings = await check_changes(case.clone, {case.base: diff}, {}, RULES)
     expected = {_name_file(case.changed[-1]): PathProblem.SECRET}
     if not (findings == changes.findings == expected and len(diff) == len(case.changed)):
         raise SystemExit(f"the check found {findings} in {len(diff)} files")

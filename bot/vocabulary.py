@@ -86,6 +86,21 @@ class PinKind(StrEnum):
     """A commit of the library's repository."""
 
 
+class PinStage(StrEnum):
+    """How far a pull request that was tested with stand-ins is from passing without them."""
+
+    UNMERGED = "unmerged"
+    """A library's pull request is still open."""
+    DUE = "due"
+    """A runner is to test it without the stand-ins, and to move its pins if that fails."""
+    RELEASE = "release"
+    """A person must release a library."""
+    FAULT = "fault"
+    """A command fails for a reason outside the work. The runner tries again."""
+    FAILS = "fails"
+    """The tests fail even with the moved pins."""
+
+
 class Visibility(StrEnum):
     PUBLIC = "public"
     INTERNAL = "internal"

@@ -37,10 +37,12 @@ from bot.runner.git.push_errors import (
 )
 from bot.runner.git.workspace import Workspace
 from bot.runner.judge import WorkJudge
+from bot.runner.libraries.siblings import SiblingsUnavailable
+from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.question import post_question
 from bot.runner.result import AttemptResult
-from bot.runner.siblings import SiblingsUnavailable
+from bot.runner.work_tests import WorkTester
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import IssueRef
 
@@ -97,7 +99,8 @@ class AttemptExecutor:
         self._parts = parts
         self._files = parts.folder.get_issue_files(job.item)
         self._blame = FailureJudge(parts, job, self.claim.trial_progress)
-        self._judge = WorkJudge(parts, self.claim, self._blame)
+        self._tester = WorkTester(parts, self.claim, self._blame)
+        self._judge = WorkJudge(parts, self.claim, self._tester)
 
     async def run(self) -> AttemptResult:
         """Run the attempt while renewing its claim, and return its result once no process is left.
@@ -199,11 +202,7 @@ class AttemptExecutor:
                 return await self._judge.judge_work(
                     workspace, await context_task, passed_before=saved.stage == "push"
                 )
-            if failure := await self._judge.set_up_workspace(workspace):
-                if failure.ending in NOT_STARTED_ENDINGS:
-                    return failure
-                self._save_result(failure)
-            elif not conflicts and self._may_skip_agent(saved, workspace):
+            if not conflicts and self._may_skip_agent(saved, workspace):
                 result = await self._judge.judge_work(
                     workspace, await context_task, passed_before=True
                 )
@@ -213,7 +212,14 @@ class AttemptExecutor:
                 ):
                     return result
                 self._save_result(result)
-            return await self._run_agent_and_judge(workspace, await context_task, conflicts)
+            surroundings = await self._tester.place_surroundings(workspace)
+            if failure := await self._tester.set_up_workspace(workspace, surroundings):
+                if failure.ending in NOT_STARTED_ENDINGS:
+                    return failure
+                self._save_result(failure)
+            return await self._run_agent_and_judge(
+                workspace, surroundings, await context_task, conflicts
+            )
         finally:
             await cancel_and_wait(context_task)
 
@@ -277,13 +283,17 @@ class AttemptExecutor:
         return self._parts.build_launch_job(self.job, workspace)
 
     async def _run_agent_and_judge(
-        self, workspace: Workspace, context: ContextReport, conflicts: Sequence[str]
+        self,
+        workspace: Workspace,
+        surroundings: Surroundings,
+        context: ContextReport,
+        conflicts: Sequence[str],
     ) -> AttemptResult:
         """Run the agent, then check, test and push its changes."""
         # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
         await self.claim.ensure_still_valid()
         commit_before = workspace.commit
-        agent_exit = await self._run_agent(workspace, context, conflicts)
+        agent_exit = await self._run_agent(workspace, surroundings, context, conflicts)
         if self.claim.stopped.done():
             return self.claim.stopped.result()
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
@@ -322,13 +332,18 @@ class AttemptExecutor:
         return result
 
     async def _run_agent(
-        self, workspace: Workspace, context: ContextReport, conflicts: Sequence[str]
+        self,
+        workspace: Workspace,
+        surroundings: Surroundings,
+        context: ContextReport,
+        conflicts: Sequence[str],
     ) -> supervise.ProgramEnding:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
         """
-        siblings = [path.name for path in workspace.siblings]
-        prompt = self._parts.build_prompt(self.job, context, conflicts, siblings)
+        prompt = self._parts.build_prompt(
+            self.job, context, conflicts, surroundings.describe_for_agent(), workspace.undone_edits
+        )
         clear_agent_summary(self._parts, self.job)
         self._update_saved_state(
             before=workspace.commit,
@@ -340,7 +355,7 @@ class AttemptExecutor:
         self.claim.unpublished_work_path = str(workspace.path)
         self.claim.begin_stage("agent", "working")
         agent_exit = await supervise.run_agent(
-            self._build_launch_job(workspace), prompt, self.claim.progress
+            self._tester.build_launch_job(workspace, surroundings), prompt, self.claim.progress
         )
         self._update_saved_state(error="" if agent_exit.kind == "exited" else agent_exit.detail)
         return agent_exit

@@ -8,7 +8,7 @@ from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params,
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.backoff import compute_backoff
-from bot.errors import Outage
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.vocabulary import Duration
 
 INITIAL_BACKOFF_SECONDS = 0.1
@@ -59,6 +59,20 @@ class BotConnection:
                 pause = compute_backoff(INITIAL_BACKOFF_SECONDS, failures, MAX_BACKOFF_SECONDS)
                 await asyncio.sleep(pause)
                 failures += 1
+
+    async def call_if_offered(
+        self, operation: Operation[Params, Result], params: Params
+    ) -> Result | None:
+        """Call ``operation`` with retries, or return ``None`` if the bot is too old for it.
+
+        Any other refusal is raised as an Outage, so that it does not stop the runner's other work.
+        """
+        try:
+            return await self.call_with_retry(operation, params)
+        except (Misconfigured, UserMistake) as refusal:
+            if "has no method" in str(refusal):
+                return None
+            raise Outage(str(refusal)) from None
 
     async def _send(
         self, operation: Operation[Params, Result], params: Params, token: str

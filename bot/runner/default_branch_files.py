@@ -5,6 +5,7 @@ from bot.github.port import Call, GitHub
 from bot.github.reader import build_repository_path, quote_path_segment
 from bot.runner.agents.proposed_tests import is_read_for_proposal
 from bot.runner.pulls import UnreadableRepository
+from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.toolchain import ProjectFiles
 from bot.vocabulary import RepoName
 
@@ -25,7 +26,7 @@ async def fetch_default_branch_files(github: GitHub, repo: RepoName) -> ProjectF
     for file in wanted[:_MAX_TEXTS]:
         call = Call(None, "GET", f"{base}/blobs/{quote_path_segment(file.sha)}")
         if (content := read_blob(await github.send(call))) is not None:
-            texts[file.path] = content.decode(errors="replace")
+            texts[file.path] = decode_manifest(file.path, content)
     return ProjectFiles(
         names={entry.path.partition("/")[0] for entry in entries},
         texts=texts,

@@ -14,11 +14,11 @@ from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import (
     MAX_SUMMARY_CHARS,
-    MAX_TEST_COMMAND_CHARS,
     MAX_TEST_COMMANDS,
     PushedWork,
     RunnerJob,
 )
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.runner.comments import post_comment_once
 from bot.runner.description import (
     Report,
@@ -56,6 +56,11 @@ class WorkEvidence:
     """New source files that git ignores."""
     template: str = ""
     """The repository's template for pull requests."""
+    stand_ins: tuple[str, ...] = ()
+    """The siblings that stood in for pinned packages, each with its commit."""
+    only_in_workspace: bool = False
+    undone_edits: tuple[str, ...] = ()
+    """The files of siblings that the agent changed."""
 
 
 def clear_agent_summary(parts: RunnerParts, job: RunnerJob) -> None:
@@ -98,8 +103,7 @@ async def open_or_update_pull(
     body = render_pull_description(job, report, issue, template)
     title = render_pull_title(_mask_title(parts, job))
     pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, body)
-    has_news = report.summary or report.broke_off or report.ignored
-    if has_news and not pull.created:
+    if report.has_news and not pull.created:
         ref = IssueRef(workspace.ref.repo, pull.number)
         await post_comment_once(
             parts.pulls.github,
@@ -150,9 +154,7 @@ def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace) 
         branch=workspace.branch,
         commit=workspace.published_commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
-        tests=tuple(
-            command[:MAX_TEST_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]
-        ),
+        tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
     )
 
 
@@ -175,6 +177,9 @@ def _build_report(
         tests=[*map(shell_join, commands)],
         ignored=[*map(clean, evidence.ignored)],
         broke_off=evidence.broke_off,
+        stand_ins=evidence.stand_ins,
+        only_in_workspace=evidence.only_in_workspace,
+        undone_edits=[*map(clean, evidence.undone_edits)],
     )
 
 

@@ -5,11 +5,12 @@ disarmed, so that it triggers nothing on GitHub.
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from bot.errors import Outage
 from bot.features.runs.arguments import JointBranchTarget, RunnerJob
+from bot.features.runs.pin_arguments import PinTarget
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
@@ -52,6 +53,17 @@ class Report:
     ignored: Sequence[str] = ()
     """New source files that git ignores."""
     broke_off: bool = False
+    stand_ins: Sequence[str] = ()
+    """The siblings that stood in for pinned packages, each with its commit."""
+    only_in_workspace: bool = False
+    undone_edits: Sequence[str] = ()
+    """The files of siblings that the agent changed."""
+
+    @property
+    def has_news(self) -> bool:
+        """Whether the report of a repair is worth a comment."""
+        has_caveat = self.broke_off or self.only_in_workspace
+        return bool(self.summary or self.ignored or self.undone_edits or has_caveat)
 
 
 def render_pull_title(job: RunnerJob) -> str:
@@ -67,6 +79,12 @@ def render_commit_subject(job: RunnerJob) -> str:
     if not job.turn:
         return render_pull_title(job)
     return f"{_get_texts(job).repair_subject(reasons=job.needs_repair)} {render_pull_title(job)}"
+
+
+def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
+    """Return the subject of a commit that moves pins."""
+    pins = ", ".join(f"{moved.package} {moved.target}" for moved in targets)
+    return f"{_TEXTS[Language(language)].pin_subject()} {disarm_words(pins)}"
 
 
 def render_report_marker(job: RunnerJob, report: Report) -> str:
@@ -187,6 +205,9 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
         _render_quote(texts.summary(), report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
         _render_code_list(texts.tests_passed(), report.tests, length) or texts.no_tests(),
+        texts.only_in_workspace() if report.only_in_workspace else "",
+        _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
+        _render_code_list(texts.undone_edits(), report.undone_edits, length // 4),
         _render_code_list(texts.ignored(), report.ignored, length),
     )
 

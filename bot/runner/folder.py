@@ -59,6 +59,18 @@ class SavedAttempt:
         return self.misses_edit or self.text_digest not in ("", text_digest)
 
 
+@dataclass(frozen=True, slots=True)
+class ProfileSource:
+    """Where a runner has read its profile."""
+
+    file: str = ""
+    """The file that ``--profiles`` named. It is empty for the user's usual file."""
+
+    @property
+    def path(self) -> Path | None:
+        return Path(self.file) if self.file else None
+
+
 class IssueFiles:
     """The files that the runner keeps for one issue: its saved attempt, its lock, its log and a scratch folder.
 
@@ -162,6 +174,18 @@ class Folder:
         except (FileNotFoundError, NotADirectoryError):
             return None
         return name if re.fullmatch("[0-9a-f]{8}", name) else None
+
+    def record_profile_source(self, profile: str, file: Path | None) -> None:
+        """Record where the runner has read ``profile``, for the commands that do its work without an agent."""
+        source = ProfileSource(str(file.absolute()) if file else "")
+        (self.root / "runners" / f"{profile}.source").write_bytes(msgspec.json.encode(source))
+
+    def read_profile_source(self, profile: str) -> ProfileSource | None:
+        """Return where the last runner of ``profile`` has read it, or ``None`` if none has run here."""
+        with suppress(OSError, msgspec.DecodeError):
+            content = (self.root / "runners" / f"{profile}.source").read_bytes()
+            return msgspec.json.decode(content, type=ProfileSource)
+        return None
 
     def record_wrapper_warning(self, profile: str) -> bool:
         """Record that the user was warned about a profile without a wrapper, and return whether this is the

@@ -1,14 +1,13 @@
-"""Sets a workspace up, and checks, tests and publishes the work in it."""
+"""Checks, tests and publishes the work in a workspace."""
 
 import time
 from contextlib import AsyncExitStack
 
 from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.pin_arguments import PassedTests
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.agents import supervise
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
-from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.claim import AttemptClaim
 from bot.runner.delivery import (
     WorkEvidence,
@@ -22,7 +21,7 @@ from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
-from bot.runner.siblings import SiblingFetcher
+from bot.runner.work_tests import PassedWork, WorkTester
 
 MAX_PUSH_TRIES = 3
 """How often the work is tested and a push is tried while people keep changing the branch."""
@@ -33,36 +32,14 @@ MAX_JOINT_PUSH_TRIES = 20
 
 
 class WorkJudge:
-    """Sets up the workspace of one attempt, and checks, tests and publishes the work in it."""
+    """Checks, tests and publishes the work of one attempt."""
 
-    def __init__(self, parts: RunnerParts, claim: AttemptClaim, blame: FailureJudge) -> None:
+    def __init__(self, parts: RunnerParts, claim: AttemptClaim, tester: WorkTester) -> None:
         self._parts = parts
         self._claim = claim
-        self._blame = blame
+        self._tester = tester
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
-        self._siblings = SiblingFetcher(parts, claim.job.repository)
-
-    async def set_up_workspace(self, workspace: Workspace) -> AttemptResult | None:
-        """Place the sibling repositories, and run the set-up command if it is due. Return a result only if
-        that fails.
-        """
-        await workspace.place_siblings(await self._siblings.fetch(workspace.issues))
-        if not workspace.needs_setup or not self._parts.profile.setup_commands_for(
-            self._job.repository
-        ):
-            return None
-        self._claim.activity = "setting up"
-        await workspace.begin_set_up()
-        setup_exit = await supervise.run_setup(self._parts.build_launch_job(self._job, workspace))
-        if setup_exit.kind == "exited":
-            await workspace.finish_set_up()
-            return None
-        await workspace.undo_set_up()
-        fault = await self._blame.judge_set_up(workspace, setup_exit)
-        return fault or AttemptResult(
-            AgentAttemptEnding.TESTS_FAILED, setup_exit.detail, setup_exit.output
-        )
 
     async def judge_work(
         self,
@@ -133,20 +110,41 @@ class WorkJudge:
             return self._report_no_change()
         if job.joint and await workspace.rebase_onto_newest_tip():
             return None
-        if failure := await self.set_up_workspace(workspace):
-            return failure
-        evidence = await self._gather_evidence(workspace)
-        if failure := await self._run_tests(workspace):
-            return failure
-        if self._needs_only_tests(changes):
+        result = await self._test_and_publish(workspace, changes, context)
+        is_published = result is not None and result.delivered is not None
+        return result._replace(broke_off=True) if result and is_published and is_idle else result
+
+    async def _test_and_publish(
+        self, workspace: Workspace, changes: CheckedChanges, context: ContextReport
+    ) -> AttemptResult | None:
+        """Build the commit, test it and push it. Return None if the branch has changed on GitHub meanwhile."""
+        job = self._job
+        surroundings = await self._tester.place_surroundings(workspace)
+        ignored = await workspace.find_ignored_sources()
+        needs_only_tests = self._needs_only_tests(changes)
+        message = build_commit_message(self._parts, job)
+        commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
+        passed = await self._tester.test_commit(workspace, commit or changes.commit, surroundings)
+        if isinstance(passed, AttemptResult):
+            return passed
+        if needs_only_tests:
             detail = (
                 f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
             )
-            return AttemptResult(
+            result: AttemptResult | None = AttemptResult(
                 AgentAttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request
             )
-        result = await self._publish(workspace, changes, context, evidence)
-        return result and result._replace(broke_off=result.broke_off or is_idle)
+        else:
+            evidence = await self._gather_evidence(workspace, ignored, passed)
+            result = await self._publish(workspace, changes, commit, context, evidence)
+        return result and result._replace(passed=self._describe_pass(workspace, passed))
+
+    def _describe_pass(self, workspace: Workspace, passed: PassedWork) -> PassedTests | None:
+        if not self._parts.profile.test_commands_for(self._job.repository):
+            return None
+        return passed.surroundings.describe_pass(
+            workspace.head_commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
+        )
 
     def _needs_only_tests(self, changes: CheckedChanges) -> bool:
         """Return whether only a dependency has changed, and no agent has worked since the last report."""
@@ -164,33 +162,26 @@ class WorkJudge:
             add_to_log(self._files.log, f"--- its summary:\n{summary}")
         return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed", summary)
 
-    async def _gather_evidence(self, workspace: Workspace) -> WorkEvidence:
+    async def _gather_evidence(
+        self, workspace: Workspace, ignored: tuple[str, ...], passed: PassedWork
+    ) -> WorkEvidence:
+        stand_ins = passed.surroundings.stand_ins
         return WorkEvidence(
             broke_off=self._files.read_saved_attempt().broke_off,
-            ignored=await workspace.find_ignored_sources(),
+            ignored=ignored,
             template="" if self._job.turn else await workspace.read_pull_template(),
-        )
-
-    async def _run_tests(self, workspace: Workspace) -> AttemptResult | None:
-        """Run the tests, if there are any. Return a result only if they fail."""
-        if not self._parts.profile.test_commands_for(self._job.repository):
-            return None
-        async with workspace.discard_test_writes():
-            test_exit = await supervise.run_tests(
-                self._parts.build_launch_job(self._job, workspace)
-            )
-        if test_exit.kind == "exited":
-            return None
-        await self._claim.ensure_still_valid()
-        fault = await self._blame.judge_tests(workspace, test_exit)
-        return fault or AttemptResult(
-            AgentAttemptEnding.TESTS_FAILED, test_exit.detail, test_exit.output
+            stand_ins=tuple(
+                f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins
+            ),
+            only_in_workspace=passed.only_in_workspace,
+            undone_edits=workspace.undone_edits,
         )
 
     async def _publish(
         self,
         workspace: Workspace,
         changes: CheckedChanges,
+        commit: str,
         context: ContextReport,
         evidence: WorkEvidence,
     ) -> AttemptResult | None:
@@ -202,7 +193,7 @@ class WorkJudge:
         await self._claim.ensure_still_valid()
         self._claim.is_publishing = True  # From here on, stop() lets the push finish.
         checked_at = time.time()
-        if not await workspace.publish(changes, build_commit_message(self._parts, self._job)):
+        if not await workspace.publish(changes, commit):
             self._claim.is_publishing = False
             return None
         if time.time() - checked_at > LONG_PUSH_SECONDS:
@@ -213,6 +204,8 @@ class WorkJudge:
         detail = f"{'opened' if pull.created else 'updated'} {self._job.repository}#{pull.number}"
         if evidence.broke_off:
             detail += ", although the agent broke off"
+        if evidence.only_in_workspace:
+            detail += ". It was tested only in the agent's workspace, since the base fails in a fresh checkout too"
         return AttemptResult(
             AgentAttemptEnding.PULL_REQUEST,
             detail,

@@ -18,6 +18,7 @@ from bot.runner.git.program import check_git_version
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.runner.prompt_siblings import SiblingNote
 from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
 from bot.system.terminal import shell_join
@@ -111,7 +112,8 @@ class RunnerParts:
         job: RunnerJob,
         context: ContextReport,
         conflicts: Sequence[str] = (),
-        siblings: Sequence[str] = (),
+        siblings: Sequence[SiblingNote] = (),
+        undone_edits: Sequence[str] = (),
     ) -> str:
         saved = self.folder.get_issue_files(job.item).read_saved_attempt()
         tests = " && ".join(map(shell_join, self.profile.test_commands_for(job.repository)))
@@ -126,6 +128,7 @@ class RunnerParts:
             summary_file=summary_file,
             was_edited=saved.is_outdated(job.text_digest),
             siblings=siblings,
+            undone_edits=undone_edits,
             has_changed_dependency="dependency-changed" in job.needs_repair,
         )
         return render_prompt(situation, context)

@@ -15,6 +15,7 @@ from bot.features.claims.tools.arguments import (
 )
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.runner.prompt_noise import NoiseFilter, remove_footers
+from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
 from bot.system.terminal import substitute_program_name
 
 Entry = TypeVar("Entry")
@@ -61,11 +62,11 @@ _ISSUE_EDITED_SECTION = """\
 
 Its text has changed since the last attempt, whose work is still here. Make that work fit the text above.
 """
-_SIBLINGS_SECTION = """\
-## Other repositories
+_UNDONE_EDITS_SECTION = """\
+## Changes that were undone
 
-These folders have the files of repositories that this work builds on: {folders}.
-Read them, and let the tests use them. Changes there are undone before the tests, and never published.
+An earlier attempt changed these files of other repositories, and ecos has undone that. Do the work here without
+those changes. If it cannot be done so, ask.
 """
 _DEPENDENCY_CHANGED_SECTION = """\
 ## A dependency has changed
@@ -107,14 +108,17 @@ class AttemptSituation:
     summary_file: str = ""
     was_edited: bool = False
     """Whether the issue has changed since the work in the workspace was done."""
-    siblings: Sequence[str] = ()
-    """The names of the folders beside the workspace."""
+    siblings: Sequence[SiblingNote] = ()
+    undone_edits: Sequence[str] = ()
+    """The files of siblings that earlier attempts changed."""
     has_changed_dependency: bool = False
 
 
 def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
     """Return the prompt. Any field of ``context`` may be missing, since the bot may be older than the runner."""
-    tests = f"Your work counts only if `{situation.tests}` passes."
+    tests = (
+        f"Your work counts only if `{situation.tests}` passes in a fresh checkout of that commit."
+    )
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
         repository=situation.item.partition("#")[0],
@@ -140,9 +144,10 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
 
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.siblings:
-        yield _SIBLINGS_SECTION.format(
-            folders=", ".join(f"`../{name}`" for name in situation.siblings)
-        )
+        yield render_siblings_section(situation.siblings)
+    if situation.undone_edits:
+        yield _UNDONE_EDITS_SECTION
+        yield _format_block_quote("\n".join(situation.undone_edits))
     if situation.has_changed_dependency:
         yield _DEPENDENCY_CHANGED_SECTION
     if situation.was_edited:

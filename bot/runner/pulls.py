@@ -4,7 +4,7 @@ https://docs.github.com/rest/pulls/pulls
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 from urllib.parse import urlsplit
 
@@ -49,6 +49,7 @@ class _DescriptionResponse(GitHubShape):
 
 class _BranchResponse(GitHubShape):
     ref: str
+    repo: ObjectWithId | None = None
 
 
 class _PullResponse(GitHubShape):
@@ -56,6 +57,11 @@ class _PullResponse(GitHubShape):
     number: int
     state: str
     merged_at: str | None = None
+
+
+class _SinglePullResponse(_PullResponse):
+    merge_commit_sha: str | None = None
+    head: _BranchResponse | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +75,12 @@ class PullRequest:
 
 
 @dataclass(frozen=True, slots=True)
+class PullBranches:
+    head: str
+    base: str
+
+
+@dataclass(frozen=True, slots=True)
 class PullRequestClient:
     """Reads repositories and issues, and opens and edits pull requests, with the user's token.
 
@@ -78,6 +90,7 @@ class PullRequestClient:
     github: GitHub
     api_url: str
     token: Callable[[], str]
+    _merge_commits: dict[IssueRef, str] = field(default_factory=dict)
 
     async def fetch_repository(self, repo: RepoName) -> RemoteRepository:
         """Fetch ``repo``, and check that its clone address is on the host of the API."""
@@ -164,10 +177,33 @@ class PullRequestClient:
             f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
         )
 
-    async def was_closed_unmerged(self, pull: IssueRef) -> bool:
+    async def _fetch_pull(self, pull: IssueRef) -> _SinglePullResponse | None:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
-        shown = parse_if_present(await self.github.send(call), _PullResponse, str(pull))
+        return parse_if_present(await self.github.send(call), _SinglePullResponse, str(pull))
+
+    async def was_closed_unmerged(self, pull: IssueRef) -> bool:
+        shown = await self._fetch_pull(pull)
         return shown is not None and shown.state == "closed" and not shown.merged_at
+
+    async def find_merge_commit(self, pull: IssueRef) -> str:
+        """Return the commit that the merge, squash or rebase of ``pull`` left on its base, or "" if there is none."""
+        if pull not in self._merge_commits:
+            shown = await self._fetch_pull(pull)
+            # For an open pull request, GitHub names a trial merge there.
+            if not (shown and shown.merged_at and shown.merge_commit_sha):
+                return ""
+            self._merge_commits[pull] = shown.merge_commit_sha
+        return self._merge_commits[pull]
+
+    async def find_open_branches(
+        self, pull: IssueRef, remote: RemoteRepository
+    ) -> PullBranches | None:
+        """Return the branches of ``pull``, or ``None`` if it has ended or does not come from ``remote`` itself."""
+        shown = await self._fetch_pull(pull)
+        if shown is None or shown.state != "open" or shown.head is None:
+            return None
+        is_own = shown.head.repo is not None and shown.head.repo.id == remote.id
+        return PullBranches(shown.head.ref, shown.base.ref) if is_own else None
 
     async def read_description(self, pull: IssueRef) -> str:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")

@@ -3,8 +3,9 @@
 from typing import NamedTuple
 
 from bot.features.runs.arguments import PushedWork
+from bot.features.runs.pin_arguments import FailedCommand, PassedTests
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.git.base_copy import BaseCommit
+from bot.runner.git.fresh_checkout import BaseCommit
 
 
 class AttemptResult(NamedTuple):
@@ -22,3 +23,6 @@ class AttemptResult(NamedTuple):
     base: BaseCommit | None = None
     """The base on which set-up or tests have failed."""
     delivered: PushedWork | None = None
+    passed: PassedTests | None = None
+    failed_command: FailedCommand | None = None
+    """The set-up command that fails on ``base``."""

@@ -12,7 +12,8 @@ from msgspec.structs import replace
 
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST, NEXT
+from bot.features.runs.operations import LIST, NEXT, PIN_JOBS
+from bot.features.runs.pin_arguments import ListPinJobs
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -20,6 +21,7 @@ from bot.runner.attempt import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.pins.watcher import PinWatcher
 from bot.runner.result import AttemptResult
 from bot.system.tasks import cancel_and_wait, wait_for
 
@@ -28,6 +30,7 @@ LONG_POLL_SECONDS = 10
 SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 CLEANUP_INTERVAL_SECONDS = 60
+PIN_JOB_POLL_SECONDS = 2
 _MAX_WORKSPACES_PER_CLEANUP = 2_000
 _RUNNER_STOPPED_RESULT = AttemptResult(AgentAttemptEnding.STOPPED, "the runner was stopped")
 
@@ -61,6 +64,8 @@ class AgentRunner:
         self._stopping = asyncio.Event()
         self._error: BaseException | None = None
         self._base_watch = BaseBranchWatcher(parts, work_request.runner)
+        self._pin_watcher = PinWatcher()
+        self._is_trying_pins = False
         self._items_still_open: set[str] = set()
         self._repositories_without_tests: set[str] = set()
         self._dollar_warning = build_dollar_limit_warning(parts.profile)
@@ -89,15 +94,18 @@ class AgentRunner:
         if self._work_request.limits.dollars or self._work_request.limits.daily_dollars:
             self._warn_of_dollar_limit()
         self._set_slot_count(self._wanted_slots)
-        housekeeping = asyncio.create_task(self._run_housekeeping())
-        housekeeping.add_done_callback(self._stop_if_task_failed)
+        chores = [asyncio.create_task(self._run_housekeeping())]
+        if not self._once:
+            chores.append(asyncio.create_task(self._watch_pin_jobs()))
+        for chore in chores:
+            chore.add_done_callback(self._stop_if_task_failed)
         try:
             await self._stopping.wait()
-            await cancel_and_wait(housekeeping)
+            await cancel_and_wait(*chores)
             await self._shut_down_slots()
         finally:
             await cancel_and_wait(
-                housekeeping, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
+                *chores, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
             )
         if self._error:
             raise self._error
@@ -139,7 +147,7 @@ class AgentRunner:
                 wait_seconds = 0
             elif slot > max(answer.slots, 1):
                 break
-            elif await self._retest_failed_bases(answer):
+            elif await self._retest_failed_bases(answer) or await self._try_last_pin_jobs(slot):
                 wait_seconds = 0
             else:
                 self._handle_no_work(answer)
@@ -167,6 +175,34 @@ class AgentRunner:
         """
         return not self._stopping.is_set() and await self._base_watch.retry_bases(answer.waiting)
 
+    async def _watch_pin_jobs(self) -> None:
+        """Try the pin jobs of the profile beside the slots, so that a merge never waits for an agent to finish."""
+        while True:
+            await self._try_due_pin_jobs()
+            await asyncio.sleep(PIN_JOB_POLL_SECONDS)
+
+    async def _try_last_pin_jobs(self, slot: int) -> bool:
+        """With ``once``, use the first slot for the pin jobs while it has no issue. Return whether it tried any."""
+        if not self._once or slot != 1:
+            return False
+        self._is_trying_pins = True
+        try:
+            return await self._try_due_pin_jobs()
+        finally:
+            self._is_trying_pins = False
+
+    async def _try_due_pin_jobs(self) -> bool:
+        """Try each pin job that is due, and return whether there was one."""
+        parts = self._parts
+        try:
+            jobs = await parts.bot.call_if_offered(PIN_JOBS, ListPinJobs(parts.profile.name))
+        except Outage:  # The slots report it if the bot refuses the runner.
+            return False
+        due_jobs = self._pin_watcher.select_due(jobs or ())
+        for job in due_jobs:
+            await self._pin_watcher.try_job(parts, job)
+        return bool(due_jobs)
+
     def _handle_no_work(self, answer: runs.NextResult) -> None:
         """Report why the runner is idle if the reason is new. With ``once``, stop the runner if nothing is
         left to do.
@@ -175,6 +211,7 @@ class AgentRunner:
         is_busy = (
             any(self.attempts.values())
             or self._base_watch.is_busy
+            or self._is_trying_pins
             or bool(self._slots_awaiting_answer)
         )
         is_finished = self._once and not (is_busy or answer.more)

@@ -10,7 +10,7 @@ from bot.toolchains.node.pnpm import Pnpm
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
-from bot.toolchains.toolchain import Library, Pin, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import Command, Library, Pin, ProjectFiles, Toolchain
 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
@@ -24,6 +24,11 @@ def is_manifest(path: str, toolchains: Iterable[Toolchain] = TOOLCHAINS) -> bool
     """Return whether the file ``path``, in any folder, is a manifest or lock file of one of ``toolchains``."""
     patterns = (pattern for toolchain in toolchains for pattern in toolchain.manifests)
     return any(fnmatchcase(f"/{path}", f"*/{pattern}") for pattern in patterns)
+
+
+def is_install_command(command: Command) -> bool:
+    """Return whether a set-up command installs the pinned packages of any toolchain."""
+    return any(toolchain.is_install_command(command) for toolchain in TOOLCHAINS)
 
 
 def find_pin(files: ProjectFiles, library: Library) -> Pin | None:

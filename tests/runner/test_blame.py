@@ -14,7 +14,7 @@ from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.runner.blame import agent as blame
 from bot.runner.blame.base_watch import BaseBranchWatcher
-from bot.runner.git.base_copy import BaseCommit
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.vocabulary import RepoName
 from tests.runner.attempts_harness import run_runner_cli
 

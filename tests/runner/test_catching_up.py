@@ -11,6 +11,7 @@ from bot.orchestrator.runtime.freshness import NOT_READ_REASON, FreshnessTracker
 from bot.record.clients import AgentAttemptEnding
 from bot.runner import claim, judge
 from bot.runner.git.workspace import Workspace
+from bot.runner.work_tests import WorkTester
 from bot.vocabulary import RepoName
 
 pytestmark = pytest.mark.anyio
@@ -82,7 +83,7 @@ async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_p
 async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issue_closed(
     machine, night, closes
 ):
-    night.begin_after(judge.WorkJudge, "_run_tests")
+    night.begin_after(WorkTester, "test_commit")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
     assert not night.is_pushed()
 

@@ -17,9 +17,11 @@ async def test_idle_dry_run_names_only_the_missing_program(machine, monkeypatch)
     await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
     machine.configure(command=("no-such-agent",))
     shown = []
-    monkeypatch.setattr(run, "_open_runner_parts", lambda *_: nullcontext(machine.parts))
+    monkeypatch.setattr(run, "open_runner_parts", lambda *_: nullcontext(machine.parts))
     monkeypatch.setattr(run, "show_result", lambda *result: shown.append(result))
-    options = run.Options(**run.run_command.make_context("run", ["--dry-run"]).params)
+    options = run.Options(
+        **run.run_command.make_context("run", ["--dry-run", "--folder", "unused"]).params
+    )
 
     with pytest.raises(Misconfigured, match="no-such-agent"):
         await run._show_dry_run({}, options, machine.parts.profile)

@@ -143,7 +143,9 @@ async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_e
     lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
     await lab.stage.rest()
 
-    lab.stage.world.faults = FaultPlan((Rule(Status(502), method="GET", path="issues/1$"),))
+    lab.stage.world.faults = FaultPlan(
+        (Rule(Status(502), method="GET", path="issues/1$", times=9),)
+    )
     await machine.run_once("true")
     assert file.exists()
 

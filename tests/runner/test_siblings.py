@@ -11,10 +11,10 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.runner import siblings
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths, load_profile
 from bot.runner.git.work_folder import Copy
+from bot.runner.libraries import siblings
 from bot.vocabulary import RepoName, Visibility
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

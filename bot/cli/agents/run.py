@@ -5,8 +5,8 @@ Its subcommands are in ``run_control.py``.
 
 import asyncio
 import sys
-from collections.abc import AsyncIterator, Iterator, Mapping
-from contextlib import ExitStack, aclosing, asynccontextmanager, suppress
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -17,15 +17,12 @@ import click
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_option, locate_runner_folder
 from bot.cli.agents.run_request import describe_questions, request_work
-from bot.cli.agents.run_screen import print_event, show_slot_table
-from bot.cli.client import remote
+from bot.cli.agents.run_screen import show_slot_table
+from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
-from bot.cli.terminal import Terminal, json_option, pass_settings
-from bot.config.messaging import read_remote_settings
-from bot.config.settings import read_settings
-from bot.config.user_token import build_user_auth, refuse_token_redirect
+from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.features.claims.tools.arguments import ContextReport
@@ -33,13 +30,10 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
-from bot.runner.connection import BotConnection
-from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github import RunnerGitHub
+from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.parts import RunnerParts
 from bot.runner.profile_changes import watch_profile
-from bot.runner.pulls import PullRequestClient
-from bot.runner.siblings import SiblingFetcher
+from bot.runner.prompt_siblings import SiblingNote
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
@@ -167,38 +161,6 @@ async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfil
     await _run_agents(environment, Options(**run_command.make_context("run", []).params), profile)
 
 
-@asynccontextmanager
-async def _open_runner_parts(
-    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
-) -> AsyncIterator[RunnerParts]:
-    """Yield what a runner works with: the connections to the bot and to GitHub, its folder and its workspaces.
-
-    Raises Outage if no bot runs, and Misconfigured if there is no token for GitHub.
-    """
-    terminal: Terminal = click.get_current_context().obj
-    deadline = read_remote_settings(read_variables_with_defaults(environment)).deadline
-    bot = BotConnection(partial(remote.resolve_address, environment), deadline)
-    settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
-    refuse_token_redirect(settings, terminal.environment)
-    auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
-    api = settings.github_api_url
-    folder = locate_runner_folder(environment, options.folder)
-    if not options.dry_run:
-        with suppress(OSError):  # The error is reported when the runner reserves its name there.
-            folder = folder.create()
-    async with aclosing(bot), RunnerGitHub(api, auth) as github:
-        pulls = PullRequestClient(github, api, lambda: auth.token.value)
-        yield RunnerParts(
-            profile=profile,
-            bot=bot,
-            folder=folder,
-            pulls=pulls,
-            workspaces=WorkspaceStore(folder.work_folder, pulls, terminal.environment),
-            environment=terminal.environment,
-            report=partial(print_event, terminal.redaction),
-        )
-
-
 def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str) -> dict[str, Any]:
     """Return the fields of a request for work that come from the profile."""
     slots = options.slots or profile.limits.get("slots", 1)
@@ -250,7 +212,10 @@ async def _run_agents(
     environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
 ) -> int:
     """Set up the runner, let it work until it ends or is stopped, and return the exit code."""
-    async with _open_runner_parts(environment, options, profile) as parts:
+    folder = locate_runner_folder(environment, options.folder)
+    with suppress(OSError):  # The error is reported when the runner reserves its name there.
+        folder = folder.create()
+    async with open_runner_parts(environment, profile, folder) as parts:
         parts.check_programs()
         if _has_agent_token(environment):
             # Call the bot once, so that a wrong address is an error now and not an outage later.
@@ -260,6 +225,7 @@ async def _run_agents(
         with ExitStack() as stack:
             try:
                 name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
+                parts.folder.record_profile_source(profile.name, options.profiles)
                 needs_warning = not profile.has_wrapper and parts.folder.record_wrapper_warning(
                     profile.name
                 )
@@ -318,7 +284,8 @@ async def _show_dry_run(
     environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
 ) -> int:
     """Print the jobs that the runner would start, without starting any, and return the exit code."""
-    async with _open_runner_parts(environment, options, profile) as parts:
+    folder = locate_runner_folder(environment, options.folder)
+    async with open_runner_parts(environment, profile, folder) as parts:
         # The bot knows by the runner's name which repositories wait after a fault on this machine.
         name = parts.folder.read_runner_name(profile.name) or "dry-run"
         request = await _build_work_request(parts, options, name)
@@ -357,7 +324,7 @@ async def _describe_planned_job(
         "setup": [*map(launch.wrap_command, profile.setup_commands_for(job.repository))],
         "command": launch.build_agent_command(),
         "test": [*map(launch.wrap_command, profile.test_commands_for(job.repository))],
-        "prompt": parts.build_prompt(job, context, siblings=siblings),
+        "prompt": parts.build_prompt(job, context, siblings=[*map(SiblingNote, siblings)]),
     }
 
 

@@ -1,8 +1,10 @@
 """``ecos merge``: lists the pull requests to merge, asks for confirmation, and prints the merge's progress."""
 
+import asyncio
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import asdict
+from functools import partial
 
 import click
 
@@ -24,11 +26,14 @@ from bot.features.merging.arguments import (
     ListMerge,
     MergeList,
     MergeListRow,
+    NamedRelease,
     RequestMerge,
     ShownPull,
 )
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.merging.policy_key import turn_on_merging
+from bot.features.runs.operations import PIN_JOBS
+from bot.features.runs.pin_arguments import ListPinJobs
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 
@@ -47,6 +52,13 @@ MERGING_OFF_NOTICE = (
 @click.option("--yes", is_flag=True, help="Merge without asking for confirmation.")
 @click.option("--despite-checks", is_flag=True, help="Merge also if checks fail, or none appear.")
 @click.option(
+    "--release",
+    "releases",
+    metavar="LIBRARY=VERSION",
+    multiple=True,
+    help="Move the pins of this library to this version, in place of one that a tag names.",
+)
+@click.option(
     "--cancel",
     is_flag=True,
     help="Cancel the request for the pull requests that are not merged yet.",
@@ -54,20 +66,30 @@ MERGING_OFF_NOTICE = (
 @json_option()
 @pass_settings
 def merge_command(
-    environment: Mapping[str, str], item: str, *, yes: bool, despite_checks: bool, cancel: bool
+    environment: Mapping[str, str],
+    item: str,
+    *,
+    yes: bool,
+    despite_checks: bool,
+    releases: tuple[str, ...],
+    cancel: bool,
 ) -> int:
     """Merge the pull request ITEM once its checks pass. If ITEM is a plan, merge its pull requests in order.
 
     The command lists the commits and asks first. Your request holds for one day, and only for those commits. The
     bot must be running, and it goes on merging if you end this command with Ctrl-C. The exit code is 1 unless all
     the pull requests were merged.
+
+    If a pull request needs a newer version of a library that is merged before it, the command moves that pin, and
+    waits for your release if the library needs one.
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
     item = strip_punctuation(item)
     if cancel:
         return _cancel_merge(environment, item)
-    merge_list = call_as_operator(environment, LIST_OPERATION, ListMerge(item))
+    named = tuple(map(_parse_release, releases))
+    merge_list = call_as_operator(environment, LIST_OPERATION, ListMerge(item, releases=named))
     for line in _describe_merge_list(merge_list):
         print_safe_text(line, err=wants_json())
     if merge_list.is_merged:
@@ -80,11 +102,21 @@ def merge_command(
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
     shown = tuple(ShownPull(row.item, row.head, row.base) for row in merge_list.pulls)
-    call_as_operator(environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks))
+    call_as_operator(
+        environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks, releases=named)
+    )
     print_safe_text(
         f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
     )
-    return _report_merge_result(merge_list, _follow_merge(environment, item))
+    has_pins = any(row.pins for row in merge_list.pulls)
+    return _report_merge_result(merge_list, _follow_merge(environment, item, has_pins=has_pins))
+
+
+def _parse_release(word: str) -> NamedRelease:
+    library, _, version = word.rpartition("=")
+    if not (library.rstrip("=") and version):
+        raise click.UsageError(f"{word!r} names no release: write one as in --release api=2.3.0")
+    return NamedRelease(library.rstrip("="), version)
 
 
 def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
@@ -99,6 +131,8 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
 def _describe_merge_list(merge_list: MergeList) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
+        if row.pins:
+            yield f"   {row.pins}"
     for row in merge_list.left_out:
         yield f"Left out: {row.item} {row.note}"
     for row in merge_list.warnings:
@@ -139,9 +173,10 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
     return click.confirm(question, err=True)
 
 
-def _follow_merge(environment: Mapping[str, str], item: str) -> MergeList:
+def _follow_merge(environment: Mapping[str, str], item: str, *, has_pins: bool) -> MergeList:
     """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
     printed = set[str]()
+    try_pin_jobs = _prepare_pin_jobs(environment) if has_pins else None
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         for row in progress.request:
@@ -151,7 +186,23 @@ def _follow_merge(environment: Mapping[str, str], item: str) -> MergeList:
                 print_safe_text(line, err=wants_json())
         if not progress.is_running:
             return progress
+        if try_pin_jobs:
+            try_pin_jobs(progress)
         time.sleep(POLL_INTERVAL_SECONDS)
+
+
+def _prepare_pin_jobs(environment: Mapping[str, str]) -> Callable[[MergeList], None]:
+    """Return the function that tries the due pin jobs of a request on this machine."""
+    from bot.cli.agents.local_pins import LocalPinJobs  # noqa: PLC0415 the runner takes long to import
+
+    local_jobs = LocalPinJobs(environment, partial(print_safe_text, err=True))
+
+    def try_pin_jobs(progress: MergeList) -> None:
+        requested = {row.item for row in progress.request}
+        jobs = call_as_operator(environment, PIN_JOBS, ListPinJobs())
+        asyncio.run(local_jobs.try_due([job for job in jobs if job.pull_request in requested]))
+
+    return try_pin_jobs
 
 
 def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:

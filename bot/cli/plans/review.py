@@ -28,6 +28,8 @@ def _describe_pull(pull: Json) -> Iterator[str]:
     yield f"  Checks: {_describe_checks(pull['checks'])}"
     if pull["merge"]:
         yield f"  {_describe_merge(pull['merge'], pull['item']['name'])}"
+    if pull["pins"] and not (pull["merge"] and pull["merge"]["words"] in pull["pins"]["words"]):
+        yield f"  {pull['pins']['words']}"
     if pull["has_unread_push"]:
         yield "  A runner has pushed a newer commit, which ecos has not read yet."
     if pull["has_untested_commits"]:
@@ -42,6 +44,10 @@ def _describe_pull(pull: Json) -> Iterator[str]:
             yield f"    Criterion: {criterion}"
         for delivery in issue["deliveries"]:
             yield from _describe_delivery(delivery)
+    for pin_commit in pull["pin_commits"]:
+        moved = ", ".join(f"{pin['package']} to {pin['to']}" for pin in pin_commit["moved"])
+        caveat = " (not tested: the base fails too)" if pin_commit["only_in_workspace"] else ""
+        yield f"  Commit {pin_commit['commit'][:SHORT_SHA_LENGTH]} moves {moved}{caveat}"
 
 
 def _describe_merge(merge: Json, name: str) -> str:
@@ -70,6 +76,18 @@ def _describe_delivery(delivery: Json) -> Iterator[str]:
         yield f"      > {line}"
     for command in delivery["tests_passed"]:
         yield f"      Test passed: {command}"
+    if delivery["tested"]:
+        yield from _describe_test_conditions(delivery["tested"])
+
+
+def _describe_test_conditions(tested: Json) -> Iterator[str]:
+    if tested["only_in_workspace"]:
+        yield "      Tested only in the agent's workspace: the base fails in a fresh checkout too."
+    for sibling in tested["siblings"]:
+        role = (
+            f"in place of {sibling['stands_in_for']}" if sibling["stands_in_for"] else "beside it"
+        )
+        yield f"      With {sibling['repository']} at {sibling['commit'][:SHORT_SHA_LENGTH]} {role}"
 
 
 def _format_item(item: Json) -> str:

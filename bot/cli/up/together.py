@@ -15,6 +15,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
+from bot.cli.up.pins import PinJobWorker
 from bot.config.folder import get_dashboard_address_path
 from bot.config.settings import Settings
 from bot.crews.install_check import check_crewai
@@ -29,6 +30,7 @@ from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
 _NEEDS_WORKER_NAME = "what needs you"
+_PINS_WORKER_NAME = "pins"
 _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
@@ -55,15 +57,19 @@ async def _run_until_stopped(
         print_safe_text("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor
         supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot))
+        busy_profiles = {agent} if agent else set()
+        supervisor.keep_running(
+            _PINS_WORKER_NAME, PinJobWorker(terminal.load_settings(), busy_profiles)
+        )
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
-            supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),
+            supervisor.start_essential("runner", _run_agent(terminal, agent, stop, busy_profiles)),
         ]
         try:
             await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop_parts(_NEEDS_WORKER_NAME)
+            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _PINS_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
 
 
@@ -81,10 +87,12 @@ async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> Non
         print_with_time(crewai_problem)
 
 
-async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:
+async def _run_agent(
+    terminal: Terminal, agent: str | None, stop: asyncio.Event, busy_profiles: set[str]
+) -> None:
     """Run the runner for ``agent``, which takes over Ctrl-C, and set ``stop`` when it ends.
 
-    If the runner cannot run, the bot goes on without it.
+    If the runner cannot run, the bot goes on without it, and ``agent`` leaves ``busy_profiles``.
     """
     if agent is None:
         print_safe_text(
@@ -97,6 +105,7 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
         try:
             await run_with_limit(terminal.load_settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
+            busy_profiles.clear()
             add_stop_signal_handler(stop.set)
             print_with_time(
                 terminal.redaction(f"No agent works until you restart `ecos up`: {error}")

@@ -334,7 +334,7 @@ def _describe_merge_request(pull: IssueId, viewer: Viewer) -> PageData | None:
         "page": f"/merge/{format_item_path(viewer, item)}" if is_visible else None,
         "by": request.by.login,
         "stage": pinned.stage.value,
-        "words": str(describe_stage(pinned.stage, state.policy.language)),
+        "words": str(describe_stage(pinned, viewer.audience, state.policy.language)),
     }
 
 

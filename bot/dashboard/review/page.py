@@ -14,6 +14,8 @@ from bot.errors import Outage
 from bot.features.checks.review import describe_review
 from bot.github.files.comparison import ComparedCommit
 from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
@@ -44,7 +46,9 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     changes = parts.get_shared(DiffFetcher)
 
     async def add_all_changes() -> None:
-        await asyncio.gather(*(_add_changes(row, pull, changes) for row, pull in fetches))
+        await asyncio.gather(
+            *(_add_changes(row, pull, changes, viewer.audience.state) for row, pull in fetches)
+        )
 
     with suppress(TimeoutError):
         await wait_for(add_all_changes(), DIFF_TIMEOUT_SECONDS)
@@ -75,7 +79,7 @@ async def _prepare_row(row: PageData, pull: IssueId, viewer: Viewer) -> None:
         delivery["agent_summary"] = reveal_hidden_characters(delivery["agent_summary"])
 
 
-async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher) -> None:
+async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher, state: State) -> None:
     """Add the whole diff of ``pull`` to its row, and attach each commit to an agent's delivery or list it
     among the others.
     """
@@ -83,7 +87,8 @@ async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher) -> No
         branch = await changes.fetch_branch(pull)
     except Outage:
         return
-    _add_branch(row, branch)
+    is_tested = find_commit_result(pull, branch.head, state) is not None
+    _add_branch(row, branch, is_tested=is_tested)
     deliveries = {delivery["commit"]: delivery for delivery in _list_deliveries(row)}
     commit_rows = []
     for commit in branch.commits:
@@ -100,7 +105,7 @@ async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher) -> No
         )
 
 
-def _add_branch(row: PageData, branch: BranchChanges) -> None:
+def _add_branch(row: PageData, branch: BranchChanges, *, is_tested: bool) -> None:
     """Update ``row`` with the current head and diff from GitHub. The results of checks on an earlier head do
     not count.
     """
@@ -108,7 +113,7 @@ def _add_branch(row: PageData, branch: BranchChanges) -> None:
         row["checks"] = {"passed": 0, "failed": []}
     row.update(head=branch.head, diff=branch.diff, more_commits=branch.more_commits)
     delivered = {delivery["commit"] for delivery in _list_deliveries(row)}
-    row["has_untested_commits"] = bool(delivered) and branch.head not in delivered
+    row["has_untested_commits"] = bool(delivered) and branch.head not in delivered and not is_tested
     row["has_unread_push"] = False
     listed = {commit.sha for commit in branch.commits}
     for delivery in _list_deliveries(row):

@@ -13,6 +13,7 @@ from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, Aw
 from bot.features.awareness.waiting_repairs import WaitingRepair, find_waiting_repairs
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.merging.pin_texts import describe_pin_stage
 from bot.features.merging.texts import describe_stage
 from bot.features.runs.limits import build_budget
 from bot.frozen import dataclass
@@ -28,6 +29,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
@@ -46,6 +48,7 @@ class Wait(StrEnum):
     STOPPED = "stopped"
     MANUAL_STEP = "manual-step"
     REPAIR = "repair"
+    PIN = "pin"
     REVIEW = "review"
     PROPOSAL = "proposal"
 
@@ -112,6 +115,12 @@ def collect_needs(
     for repair in find_waiting_repairs(pulls, work):
         key = _build_entry_key(Wait.REPAIR, repair.pull)
         entries.append(Entry(key, Wait.REPAIR, repair.pull, repair.since, repair=repair))
+    pin_entries = [*_find_held_up_pins(pulls, state)]
+    entries += pin_entries
+    # The entry for a request to merge would say the same again.
+    pulls -= {
+        entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)
+    }
     for pull in find_pulls_awaiting_review(pulls, work):
         key = _build_review_key(pull, state)
         entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
@@ -119,6 +128,15 @@ def collect_needs(
         key = _build_entry_key(Wait.PROPOSAL, name)
         entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name))
     return entries
+
+
+def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Entry]:
+    """Yield an entry for each of ``pulls`` whose pins wait for a release, or cannot be moved."""
+    for pull in sorted(pull for pull in pulls if pull in state.heads):
+        if obstacle := find_pin_obstacle(pull, state.heads[pull], state):
+            yield Entry(
+                _build_entry_key(Wait.PIN, pull, obstacle.stage), Wait.PIN, pull, obstacle.at
+            )
 
 
 def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
@@ -176,6 +194,9 @@ def describe_entry(
         if entry.rule is Wait.REVIEW:
             address = Markdown(f"{pages}/pull/{number}")
             text = _describe_review(entry.item, address, audience, language)
+        elif entry.rule is Wait.PIN:
+            words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
+            text = texts.pin(item=item, words=words or "")
         elif entry.repair:
             name = str(audience.render_short_name(entry.repair.run_target))
             text = texts.repair(item=item, name=name, profile=entry.repair.profile)
@@ -201,7 +222,7 @@ def _describe_review(
         approved = bool(get_repair_state(pull, audience.state).approvers)
         return texts.review(item=item, approved=approved, address=address)
     request, pinned = merge
-    stage_text = describe_stage(pinned.stage, language)
+    stage_text = describe_stage(pinned, audience, language)
     return texts.merge(
         item=item,
         by=request.by.login,

@@ -286,6 +286,11 @@ def render_signal(
             "profile": attempt.profile if attempt else "",
             "ending": attempt.ending if attempt else "",
         }
+        fault = attempt.set_up_fault if attempt else None
+        values["command"] = (fault and audience.words(fault.command)) or ""
+        values["unreadable"] = (
+            fault and fault.unreadable and audience.words(fault.unreadable)
+        ) or ""
         values["name"] = str(audience.render_short_name(shown_by))
     if signal.rule in ci_outages.CI_OUTAGE_RULES:
         values |= ci_outages.build_check_template_values(signal, audience)

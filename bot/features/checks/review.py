@@ -6,6 +6,7 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 from typing import Any
 
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
+from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
@@ -16,6 +17,13 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_head_runs
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.pull_tests import (
+    CommitResult,
+    find_commit_result,
+    find_pin_stage,
+    get_pull_tests,
+    list_stand_ins,
+)
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
     is_agent_pull,
@@ -72,14 +80,22 @@ def _describe_pull(
     branches = BRANCHES.of(state).get(pull)
     head = find_head_commit(pull, state)
     delivered = _list_delivered_commits(pull, state)
-    is_tested = any(head in commits for commits in delivered)
+    is_tested = any(head in commits for commits in delivered) or bool(
+        head and find_commit_result(pull, head, state)
+    )
     return {
         "item": audience.describe_as_json(pull),
         "by": name_pull_maker(pull, state),
         "head": head or None,
         "has_untested_commits": bool(head and delivered) and not is_tested,
         "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),
-        "merge": _describe_merge_request(pull, state, language),
+        "merge": _describe_merge_request(pull, audience, language),
+        "pins": _describe_pins(pull, head, audience, language),
+        "pin_commits": [
+            _describe_pin_commit(result)
+            for result in get_pull_tests(pull, state).results
+            if result.moved_pins
+        ],
         "side_branch": bool(branches and branches.base),
         "checks": {
             "passed": sum(not ci_run.failed for ci_run in ci_runs),
@@ -109,17 +125,62 @@ def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
     return [commits for commits in by_issue if commits]
 
 
-def _describe_merge_request(pull: IssueId, state: State, language: Language) -> Json | None:
+def _describe_merge_request(pull: IssueId, audience: Audience, language: Language) -> Json | None:
     """Return who asked to merge ``pull`` and how far that has got, or ``None`` if nobody asked.
 
     The value of ``words`` is meant to be shown after the name of the pull request.
     """
-    merge = find_merge_request(pull, state)
+    merge = find_merge_request(pull, audience.state)
     if merge is None:
         return None
     request, pinned = merge
-    words = strip_markdown(describe_stage(pinned.stage, language))
+    words = strip_markdown(describe_stage(pinned, audience, language))
     return {"by": request.by.login, "stage": pinned.stage.value, "words": words}
+
+
+def _describe_pins(
+    pull: IssueId, head: str | None, audience: Audience, language: Language
+) -> Json | None:
+    """Return what must still happen to the pins of ``pull``, or ``None`` if it needs no stand-in."""
+    stage = find_pin_stage(pull, head or "", audience.state)
+    if stage is None:
+        return None
+    if words := describe_pin_stage(pull, head or "", audience, language):
+        sentences = f"{audience.render_short_name(pull)} {words}"
+    else:
+        pins = (stand_in.pin for stand_in in list_stand_ins(pull, head or "", audience.state))
+        sentences = announce_pins(pins, audience, language)
+    return {"stage": stage.value, "words": strip_markdown(sentences)}
+
+
+def _describe_pin_commit(result: CommitResult) -> Json:
+    return {
+        "commit": result.commit,
+        "moved": [{"package": pin.package, "to": pin.target} for pin in result.moved_pins],
+        "only_in_workspace": result.only_in_workspace,
+    }
+
+
+def _describe_test_result(result: CommitResult | None, audience: Audience) -> Json | None:
+    """Return the base and the siblings with which a commit passed its tests, or ``None`` if that is not known."""
+    if result is None:
+        return None
+    repositories = audience.state.repositories
+    packages = {stand_in.pin.repo: stand_in.pin.package for stand_in in result.stand_ins}
+    siblings = [
+        {
+            "repository": str(repositories[repo].snapshot.name),
+            "commit": commit,
+            "stands_in_for": packages.get(repo),
+        }
+        for repo, commit in result.siblings
+        if repo in repositories and audience.can_name_repo(repo)
+    ]
+    return {
+        "base": result.base,
+        "siblings": siblings,
+        "only_in_workspace": result.only_in_workspace,
+    }
 
 
 def _describe_failed_check(run: RunSnapshot, pull: IssueId, audience: Audience) -> Json:
@@ -172,6 +233,9 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
         "commit": delivery.commit,
         "agent_summary": _read_text(delivery.summary, audience),
         "tests_passed": _read_text(delivery.tests, audience).splitlines(),
+        "tested": _describe_test_result(
+            find_commit_result(delivery.pull, delivery.commit, audience.state), audience
+        ),
         "repair": delivery.is_repair,
         "broke_off": delivery.broke_off,
     }

@@ -15,6 +15,15 @@ class ShownPull:
 
 
 @dataclass(frozen=True, slots=True)
+class NamedRelease:
+    """The version of a library to which a person wants the pins moved."""
+
+    library: str
+    """The name of its repository, with or without the owner, or the name of its package."""
+    version: str
+
+
+@dataclass(frozen=True, slots=True)
 class MergeListRow:
     """One pull request or issue in a ``MergeList``."""
 
@@ -27,6 +36,8 @@ class MergeListRow:
     """The stage of the pull request in a merge request. It is empty before a request."""
     note: str = ""
     """A remark on the item, as the rest of a sentence that begins with its name."""
+    pins: str = ""
+    """The sentences that announce a commit which moves pins, if the pull request may get one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +47,7 @@ class ListMerge:
     item: str
     only_request: bool = False
     """Whether to leave out what a new request would take, which saves the calls to GitHub."""
+    releases: tuple[NamedRelease, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,3 +77,4 @@ class RequestMerge:
     pulls: tuple[ShownPull, ...] = ()
     despite_checks: bool = False
     cancel: bool = False
+    releases: tuple[NamedRelease, ...] = ()

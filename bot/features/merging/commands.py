@@ -192,7 +192,7 @@ async def _fetch_listing_for_comment(
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
     listed = MergeListed(
-        pulls=listing.pin_pulls(),
+        pulls=listing.pin_pulls(state),
         left_out=listing.left_out,
         unproven=unproven,
         may_write=may_write,

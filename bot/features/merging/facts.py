@@ -39,6 +39,8 @@ class MergeStepDue(FeatureInbound):
     """Whether ``pull`` is a draft, which is to be marked as ready instead of merged."""
     judged_at: Instant = Instant(0)
     """When ecos found that it is time to merge ``pull`` or to mark it as ready."""
+    pin_commit: str = ""
+    """The new head of ``pull``, if the step is to let the request cover that commit, which only moves pins."""
 
 
 @kind("merge-report-due")
@@ -54,6 +56,15 @@ class MergeRequested(Fact):
 
     item: IssueId
     request: MergeRequest
+
+
+@kind("merge-head-moved")
+class MergeHeadMoved(Fact):
+    """Records that the request for ``item`` covers the commit ``head`` of ``pull``, which moves its announced pins."""
+
+    item: IssueId
+    pull: IssueId
+    head: str
 
 
 @kind("merge-ended")
@@ -105,6 +116,16 @@ def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) ->
             store_pinned_pull(branch, fact.item, replace(pinned, stage=fact.stage), index)
 
 
+def _store_head(branch: State, fact: MergeHeadMoved, index: Index, now: Instant) -> None:
+    request = MERGE_REQUESTS.of(branch).get(fact.item)
+    for pinned in request.waiting_pulls if request else ():
+        if pinned.pull == fact.pull:
+            # The checks of the new commit need time to appear. A draft is still to be marked as ready.
+            ready_at = now if pinned.ready_at else pinned.ready_at
+            moved = replace(pinned, head=fact.head, pins=(), ready_at=ready_at)
+            store_pinned_pull(branch, fact.item, moved, index)
+
+
 def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now: Instant) -> None:
     if request := MERGE_REQUESTS.of(branch).get(fact.item):
         MERGE_REQUESTS.put(branch, fact.item, replace(request, is_reported=True), index)
@@ -112,6 +133,7 @@ def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now
 
 FOLDS = (
     FactFold(MergeRequested, _store_request),
+    FactFold(MergeHeadMoved, _store_head),
     FactFold(MergeEnded, _store_stage),
     FactFold(MergeReported, _mark_request_reported),
 )

@@ -22,6 +22,7 @@ from bot.orchestrator.say.merge_ordering import (
 )
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
+from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, ItemState
 from bot.work.graph import find_reachable
@@ -56,7 +57,7 @@ class MergeListing:
     is_merged: bool = False
     """Whether all the work is merged already."""
 
-    def pin_pulls(self) -> tuple[PinnedPull, ...]:
+    def pin_pulls(self, state: State) -> tuple[PinnedPull, ...]:
         """Return the pull requests to merge, each fixed to its current head commit and base branch."""
         return tuple(
             PinnedPull(
@@ -65,6 +66,10 @@ class MergeListing:
                 remote_pull.base_name,
                 ready_at=Instant(0) if remote_pull.draft else ALREADY_READY,
                 is_for_side_branch=remote_pull.is_for_side_branch,
+                pins=tuple(
+                    stand_in.pin
+                    for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)
+                ),
             )
             for pull, remote_pull in self.pulls.items()
         )

@@ -11,6 +11,7 @@ from bot.features.merging.remote_repository import RemoteRepository
 from bot.frozen import dataclass
 from bot.github.files.git_objects import TreeEntry
 from bot.orchestrator.runtime.context import run_in_thread
+from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.table import TOOLCHAINS, is_manifest
 from bot.toolchains.toolchain import ProjectFiles, Toolchain
 
@@ -131,8 +132,9 @@ async def _fetch_files(
         content = await remote.fetch_blob(entry.sha) if entry.is_regular_file else None
         if content is None:
             return None
+        texts[entry.path] = decode_manifest(entry.path, content)
         try:
-            texts[entry.path] = content.decode()
-        except UnicodeDecodeError:
+            texts[entry.path].encode()
+        except UnicodeEncodeError:  # It has bytes that are no text.
             return None
     return ProjectFiles(texts=texts, submodules=submodules)

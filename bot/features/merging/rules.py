@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator
 from bot.features.merging.facts import (
     MergeCalled,
     MergeEnded,
+    MergeHeadMoved,
     MergeReportDue,
     MergeReported,
     MergeRequested,
@@ -54,10 +55,12 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
-    """Merge a waiting pull request or mark it as ready, or else record the stage in which it ended."""
+    """Merge a waiting pull request, mark it as ready or take its pin commit, or else record how it ended."""
     pinned = find_pinned_pull(due.item, due.at, due.pull, state)
     if pinned is None or pinned.stage is not MergeStage.WAITING:
         return EMPTY_DECISION
+    if due.pin_commit:
+        return Decision((MergeHeadMoved(due.item, due.pull, due.pin_commit),))
     if due.stage is MergeStage.WAITING:
         return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),))
     return Decision((MergeEnded(due.item, due.pull, due.stage),))

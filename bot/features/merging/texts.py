@@ -7,6 +7,7 @@ from typing import ClassVar
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.listing import LeftOut
+from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.wording import truncate_list
@@ -72,9 +73,18 @@ class MergeFinished(Message):
     pulls: tuple[PinnedPull, ...]
 
 
-def describe_stage(stage: MergeStage, language: Language) -> Markdown:
-    """Describe the stage of a pull request, as the rest of a sentence that begins with its name."""
-    return TEXTS[language].stage(stage=stage.value, command=PLAN_COMMAND)
+def describe_stage(
+    pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
+) -> Markdown:
+    """Describe the stage of a pull request, as the rest of a sentence that begins with its name.
+
+    ``command`` is what this reader can run to see the dependencies.
+    """
+    if pinned.stage in (MergeStage.WAITING, MergeStage.DEPENDENCY) and (
+        words := describe_pin_stage(pinned.pull, pinned.head, audience, language)
+    ):
+        return words
+    return TEXTS[language].stage(stage=pinned.stage.value, command=command)
 
 
 def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> str:
@@ -125,7 +135,10 @@ def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
         say.pinned(
-            name=audience.render_item_link(pinned.pull), commit=pinned.head[:7], base=pinned.base
+            name=audience.render_item_link(pinned.pull),
+            commit=pinned.head[:7],
+            base=pinned.base,
+            pins=announce_pins(pinned.pins, audience, audience.language),
         )
         for pinned in message.pulls
         if audience.can_see_item(pinned.pull)
@@ -155,7 +168,7 @@ def _render_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
         if pinned.stage is MergeStage.MERGED
     ]
     stopped = [
-        f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned.stage, audience.language)}"
+        f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned, audience, audience.language)}"
         for pinned in pulls
         if pinned.stage is not MergeStage.MERGED
     ]
@@ -192,6 +205,12 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         facts.MergeStepDue,
         lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step",
+    ),
+    LogDescription(
+        facts.MergeHeadMoved,
+        lambda fact, log: (
+            f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, which only moves pins"
+        ),
     ),
     LogDescription(
         facts.MergeEnded,

@@ -1,5 +1,6 @@
 """Decides what is next for one pull request of a request, from what GitHub shows now. Its coroutines raise Outage."""
 
+from collections import defaultdict
 from collections.abc import Iterable
 from enum import Enum, auto
 
@@ -10,6 +11,7 @@ from bot.features.merging.dependencies import (
     list_merge_obstacles,
 )
 from bot.features.merging.facts import REQUEST_LIFETIME
+from bot.features.merging.pin_commit import moves_only_pins
 from bot.features.merging.remote_repository import (
     MergeablePull,
     RemoteRepository,
@@ -23,7 +25,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
-from bot.vocabulary import Duration, Instant, IssueId
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
+from bot.vocabulary import Duration, Instant, IssueId, PinStage
 
 CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
@@ -36,6 +39,13 @@ class MergeStep(Enum):
     WAIT = auto()
     MARK_READY = auto()
     MERGE = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class PinCommit:
+    """The step that lets a request cover a new head, which only moves the announced pins."""
+
+    commit: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,17 +74,21 @@ def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: MergeStage) -
     ]
 
 
-async def judge_candidate(candidate: MergeCandidate, send: Send) -> MergeStage | MergeStep:
-    """Return the stage in which the pull request ends, or else the next step: wait, mark it as ready, or merge it."""
+async def judge_candidate(
+    candidate: MergeCandidate, send: Send
+) -> MergeStage | MergeStep | PinCommit:
+    """Return the stage in which the pull request ends, or else the next step."""
     pinned = candidate.pinned
     state = candidate.audience.state
     remote = find_remote_repository(pinned.pull.repo, state, send)
     remote_pull = await remote.fetch_pull(pinned.pull.number) if remote else None
     if remote is None or remote_pull is None or pinned.pull not in state.items:
         return MergeStage.CLOSED
-    if ending := _find_change_since_request(pinned, remote_pull) or await _find_reason_to_stop(
-        candidate, send
-    ):
+    change = _find_change_since_request(pinned, remote_pull)
+    new_head = remote_pull.head_commit
+    if change is MergeStage.NEW_COMMIT and await _is_announced(new_head, candidate, remote):
+        return PinCommit(new_head)
+    if ending := change or await _find_reason_to_stop(candidate, send):
         return ending
     if not await remote.may_write(candidate.request.by):
         return MergeStage.NO_RIGHT
@@ -91,6 +105,9 @@ async def judge_candidate(candidate: MergeCandidate, send: Send) -> MergeStage |
         candidate, send
     ):
         return MergeStep.WAIT
+    # Not even `--despite-checks` merges a commit that may pin a version without the code that it uses.
+    if pin_stage := find_pin_stage(pinned.pull, pinned.head, state):
+        return MergeStage.DEPENDENCY if pin_stage is PinStage.FAILS else MergeStep.WAIT
     results = await fetch_ci_results(pinned.head, remote)
     if verdict := await _judge_checks(candidate, remote_pull, results, remote):
         return verdict
@@ -114,6 +131,21 @@ def _find_change_since_request(pinned: PinnedPull, remote_pull: MergeablePull) -
     if remote_pull.head_commit != pinned.head:
         return MergeStage.NEW_COMMIT
     return MergeStage.CONFLICT if remote_pull.mergeable is False else None
+
+
+async def _is_announced(commit: str, candidate: MergeCandidate, remote: RemoteRepository) -> bool:
+    """Return whether a runner made and tested ``commit`` to move the pins that the requester was told of.
+
+    The runner's word is not enough, since it may have an agent's token. So ecos reads the diff itself.
+    """
+    pinned = candidate.pinned
+    result = find_commit_result(pinned.pull, commit, candidate.audience.state)
+    if result is None or result.moved_from != pinned.head or not pinned.pins:
+        return False
+    packages = defaultdict[str, set[str]](set)
+    for pin in pinned.pins:
+        packages[pin.toolchain].add(pin.package)
+    return await moves_only_pins(remote, pinned.head, commit, packages)
 
 
 async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> MergeStage | None:

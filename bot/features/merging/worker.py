@@ -2,13 +2,14 @@
 
 from bot.errors import Outage
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue
-from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
+from bot.features.merging.verdict import MergeCandidate, MergeStep, PinCommit, judge_candidate
 from bot.features.merging.write import is_merge_under_way
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
+from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import Instant, IssueId
 
@@ -24,9 +25,11 @@ class MergeWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(MERGE_REQUESTS.of)
+        context.watch_state(PULL_TESTS.of, changed)
         pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)
+            tests = PULL_TESTS.of(context.state)
             unfinished = sorted(item for item in requests if not requests[item].is_reported)
             for item in unfinished:
                 try:
@@ -35,6 +38,7 @@ class MergeWatcher(FeatureWorker):
                     context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
             await changed.wait(Instant(context.now + pause) if unfinished else None)
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
+            has_changed |= PULL_TESTS.of(context.state) is not tests
             pause = (
                 MIN_POLL_INTERVAL_MS if has_changed else min(pause * 3 // 2, MAX_POLL_INTERVAL_MS)
             )
@@ -78,6 +82,10 @@ async def _find_next_step(
             verdict = MergeStage.MOVED
         if isinstance(verdict, MergeStage):
             return MergeStepDue(item, request.at, pinned.pull, verdict)
+        if isinstance(verdict, PinCommit):
+            return MergeStepDue(
+                item, request.at, pinned.pull, MergeStage.WAITING, pin_commit=verdict.commit
+            )
         if verdict is not MergeStep.WAIT:
             is_draft = verdict is MergeStep.MARK_READY
             return MergeStepDue(

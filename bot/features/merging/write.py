@@ -11,7 +11,7 @@ import dataclasses
 from bot.errors import Outage
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.remote_repository import RemoteRepository
-from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
+from bot.features.merging.verdict import MergeCandidate, MergeStep, PinCommit, judge_candidate
 from bot.frozen import replace
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import build_repository_path
@@ -125,6 +125,8 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         )
     if isinstance(verdict, MergeStage):
         return _finish_with_stage(verdict)
+    if isinstance(verdict, PinCommit):  # The watcher takes that step first.
+        return WritePerformed(status=0, already=True)
     if action.is_draft and verdict is not MergeStep.MARK_READY:
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)

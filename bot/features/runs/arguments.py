@@ -8,6 +8,13 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
+from bot.features.runs.pin_arguments import (
+    CommandText,
+    CommitId,
+    FailedCommand,
+    PassedTests,
+    ProfileName,
+)
 from bot.record.clients import AgentAttemptEnding
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
@@ -22,8 +29,6 @@ MAX_SUMMARY_CHARS = 8_000
 """The number of characters of an agent's summary that the bot keeps for the review."""
 MAX_TEST_COMMANDS = 20
 """The number of test commands that the bot keeps for the review."""
-MAX_TEST_COMMAND_CHARS = 500
-"""The number of characters that the bot keeps of each test command."""
 
 HOLD_REASON_TEXTS = {
     "attempts": "its attempts are used up",
@@ -47,7 +52,6 @@ _PAUSE_MESSAGES: dict[str, str] = {
     AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
 }
 
-ProfileName = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
 Count = Annotated[int, Meta(ge=0, le=1_000_000)]
 Amount = Annotated[float, Meta(ge=0, le=1_000_000)]
@@ -232,6 +236,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     joint: JointBranchTarget | None = None
     takes_delivery: bool = False
     """Whether the bot accepts ``End.delivered``. An older bot refuses an ``End`` that has it."""
+    takes_results: bool = False
+    """Whether the bot accepts ``End.passed`` and ``End.failed_command``. An older bot refuses them."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
@@ -315,10 +321,10 @@ class PushedWork(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """
 
     branch: Annotated[str, Meta(max_length=255)]
-    commit: Annotated[str, Meta(pattern=r"\A[0-9a-f]{40,64}\Z")]
+    commit: CommitId
     summary: Annotated[str, Meta(max_length=MAX_SUMMARY_CHARS)] = ""
     tests: Annotated[
-        tuple[Annotated[str, Meta(max_length=MAX_TEST_COMMAND_CHARS)], ...],
+        tuple[CommandText, ...],
         Meta(max_length=MAX_TEST_COMMANDS),
     ] = ()
 
@@ -341,6 +347,8 @@ class End(Arguments, frozen=True, omit_defaults=True):
     give_back: Annotated[tuple[int, ...], Meta(max_length=MAX_ATTEMPTS_GIVEN_BACK)] = ()
     """With the ending ``agent-failed``, the tokens of the earlier attempts that failed in the same way."""
     delivered: PushedWork | None = None
+    passed: PassedTests | None = None
+    failed_command: FailedCommand | None = None
 
 
 class ListSiblings(Arguments, frozen=True):
@@ -364,6 +372,8 @@ class SiblingRepository(Struct, frozen=True):
     """GitHub's id of the repository."""
     branch: str = ""
     """The plan's branch in that repository, or empty for the default branch."""
+    pull_requests: tuple[int, ...] = ()
+    """The pull requests there that the work builds on: that of ``branch``, and the merged ones of its blockers."""
 
 
 class SiblingRepositories(Struct, frozen=True):

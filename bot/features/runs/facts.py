@@ -16,6 +16,7 @@ from bot.state.feature_tables.attempts import (
     LimitSettings,
     ProfilePause,
     Run,
+    SetUpFault,
     Usage,
     find_attempt,
     find_booking,
@@ -25,6 +26,7 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -99,6 +101,8 @@ class EndCalled(FeatureInbound):
     branch: str = ""
     """The branch of ``pull``, if the issue belongs to a joint run."""
     delivery: Delivery | None = None
+    result: CommitResult | None = None
+    set_up_fault: SetUpFault | None = None
 
 
 @kind("base-called")
@@ -165,6 +169,7 @@ class AttemptEnded(Fact):
     broke_off: bool = False
     only_tested: bool = False
     """The tests passed after a dependency had changed, so no repair was needed."""
+    set_up_fault: SetUpFault | None = None
 
 
 @kind("attempt-charged")
@@ -305,6 +310,7 @@ def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instan
             cost=fact.cost,
             estimated=fact.estimated,
             broke_off=fact.broke_off,
+            set_up_fault=fact.set_up_fault,
         )
         if attempt.token == fact.token
         else attempt

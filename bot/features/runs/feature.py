@@ -5,6 +5,7 @@ from bot.features.runs import (
     facts,
     joint_facts,
     joint_rules,
+    pin_facts,
     requests,
     rules,
     texts,
@@ -14,12 +15,13 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
+from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 AGENT_RUNS_FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, *joint_facts.FOLDS, requests.FOLD),
+    folds=(*facts.FOLDS, *joint_facts.FOLDS, *pin_facts.FOLDS, requests.FOLD),
     tables=(
         AGENT_RUNS,
         PROFILE_ACCOUNTS,
@@ -27,14 +29,21 @@ AGENT_RUNS_FEATURE = Feature(
         JOINT_RUNS,
         JOINT_RUN_MEMBERS,
         RUNNER_DELIVERIES,
+        PULL_TESTS,
     ),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=(
         *texts.LOG_DESCRIPTIONS,
         *requests.LOG_DESCRIPTIONS,
         *joint_facts.LOG_DESCRIPTIONS,
+        *pin_facts.LOG_DESCRIPTIONS,
     ),
-    rules=(rules.decide_runner_call, requests.decide_run_request, joint_rules.decide_together),
-    decision_inputs=(rules.NEEDS, requests.NEEDS),
+    rules=(
+        rules.decide_runner_call,
+        requests.decide_run_request,
+        joint_rules.decide_together,
+        pin_facts.decide_pin_report,
+    ),
+    decision_inputs=(rules.NEEDS, requests.NEEDS, pin_facts.NEEDS),
     workers=(LostAttemptWatcher,),
 )

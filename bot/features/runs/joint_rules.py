@@ -215,7 +215,7 @@ def decide_member_end(
         branch = call.branch or build_joint_branch_name(member.plan)
         yield MemberChanged(issue, replace(member, pull=pull, branch=branch, needs_retest=False))
         if member.needs_retest:
-            yield _build_retest_request(pull, call, state, now)
+            yield build_retest_request(pull, str(call.token), state, now)
     if is_joining or call.delivery:
         yield from _request_tests_of_dependents(member.plan, pull, call, state, now)
 
@@ -236,7 +236,7 @@ def _request_tests_of_dependents(
         if updated_member != member:
             yield MemberChanged(issue, updated_member)
     for pull in sorted(pulls):
-        yield _build_retest_request(pull, call, state, now)
+        yield build_retest_request(pull, str(call.token), state, now)
 
 
 def _replace_closed_dependencies(
@@ -261,9 +261,12 @@ def _replace_closed_dependencies(
     return replace(member, needs=tuple(sorted({*member.needs, pull} - closed_pulls)))
 
 
-def _build_retest_request(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
-    """Return the fact that asks to test ``pull`` again because a dependency has changed."""
-    request = Request(f"{RepairReason.DEPENDENCY_CHANGED}:{call.token}", now)
+def build_retest_request(pull: IssueId, cause: str, state: State, now: Instant) -> Fact:
+    """Return the fact that asks to test ``pull`` again because a dependency has changed.
+
+    ``cause`` tells this request from earlier ones.
+    """
+    request = Request(f"{RepairReason.DEPENDENCY_CHANGED}:{cause}", now)
     repair = get_repair_state(pull, state)
     other_requests = (other for other in repair.requests if other.flaw is not request.flaw)
     return RepairNoted(pull, replace(repair, requests=(*other_requests, request)))

@@ -4,6 +4,7 @@ from typing import TYPE_CHECKING
 
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
+from bot.features.runs import pin_arguments
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -96,6 +97,30 @@ SIBLINGS = Operation(
     result=types.SiblingRepositories,
     handler=lambda bot: _get_run_service(bot).list_sibling_repositories,
     effect=READS,
+    right=RUNNER,
+)
+PRIVATE_DEPENDENCIES = Operation(
+    name="runs.private_dependencies",
+    params=pin_arguments.ListPrivateDependencies,
+    result=tuple[pin_arguments.PrivateDependency, ...],
+    handler=lambda bot: _get_run_service(bot).list_private_dependencies,
+    effect=READS,
+    right=RUNNER,
+)
+PIN_JOBS = Operation(
+    name="runs.pin_jobs",
+    params=pin_arguments.ListPinJobs,
+    result=tuple[pin_arguments.PinJob, ...],
+    handler=lambda bot: _get_run_service(bot).list_pin_jobs,
+    effect=READS,
+    right=RUNNER,
+)
+REPORT_PINS = Operation(
+    name="runs.report_pins",
+    params=pin_arguments.ReportPins,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_pin_report,
+    effect=IDEMPOTENT,
     right=RUNNER,
 )
 LIST = Operation(

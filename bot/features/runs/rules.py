@@ -34,6 +34,7 @@ from bot.features.runs.facts import (
 )
 from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.limits import build_budget, has_running_attempt
+from bot.features.runs.pin_facts import CommitTested
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -298,6 +299,7 @@ def build_attempt_ended(call: EndCalled, booking: AttemptBooking) -> AttemptEnde
         estimated=estimated,
         pull=pull,
         broke_off=broke_off,
+        set_up_fault=call.set_up_fault,
     )
 
 
@@ -346,7 +348,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     membership_facts = tuple(
         joint_rules.decide_member_end(call, item, ended.pull, state, situation.now)
     )
-    return claim_decision + Decision(membership_facts)
+    test_facts = (CommitTested(ended.pull, call.result),) if ended.pull and call.result else ()
+    return claim_decision + Decision((*membership_facts, *test_facts))
 
 
 def _is_retest_attempt(booking: AttemptBooking, profile: str, state: State) -> bool:

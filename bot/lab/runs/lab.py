@@ -238,11 +238,13 @@ class Lab:
             await cancel_and_wait(reading)
 
     @asynccontextmanager
-    async def command(self, *arguments: str) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:
+    async def command(
+        self, *arguments: str, **variables: str
+    ) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:
         """Run a command of ecos until the block ends. The task returns its exit code and its output."""
         command = (*_ECOS, *arguments)
         process = await asyncio.create_subprocess_exec(
-            *command, env=self.environment(), stdin=DEVNULL, stdout=PIPE, stderr=STDOUT
+            *command, env=self.environment() | variables, stdin=DEVNULL, stdout=PIPE, stderr=STDOUT
         )
 
         async def read_result() -> tuple[int, str]:

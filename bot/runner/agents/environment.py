@@ -19,6 +19,7 @@ _CERTIFICATE_VARIABLES = (
     "NODE_EXTRA_CA_CERTS",
     "REQUESTS_CA_BUNDLE",
 )
+_GIT_SETTINGS_VARIABLE = "GIT_CONFIG_PARAMETERS"
 FIXED_VARIABLES = {
     IN_AGENT_RUN_VARIABLE: "1",
     "TERM": "dumb",
@@ -30,9 +31,15 @@ FIXED_VARIABLES = {
     "GIT_SSH_COMMAND": "false",
     "GIT_EDITOR": "true",
     # As with `git -c`. GIT_CONFIG_VALUE_0 would be empty, and the shells of Windows drop empty variables.
-    "GIT_CONFIG_PARAMETERS": "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
+    _GIT_SETTINGS_VARIABLE: "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
 }
 """The variables that are always set to the same values, so that programs run without a terminal or git credentials."""
+
+
+def build_git_variables(settings: Iterable[tuple[str, str]]) -> dict[str, str]:
+    """Return the variable that gives git these ``settings`` in addition to the fixed ones."""
+    quoted = ("'" + f"{key}={value}".replace("'", "'\\''") + "'" for key, value in settings)
+    return {_GIT_SETTINGS_VARIABLE: " ".join((FIXED_VARIABLES[_GIT_SETTINGS_VARIABLE], *quoted))}
 
 
 def select_base_variables(environment: Mapping[str, str]) -> dict[str, str]:

@@ -15,12 +15,14 @@ from bot.runner.agents import environment
 from bot.runner.agents.profiles import (
     PLACEHOLDER_PATTERN,
     AgentLaunchProfile,
-    Command,
     SharedPaths,
     is_relative_program,
 )
 from bot.system.places import find_command, find_unsafe_batch_argument
+from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
+from bot.toolchains.table import is_install_command
+from bot.toolchains.toolchain import Command, Link
 
 _SANDBOX_SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
@@ -29,8 +31,17 @@ _SANDBOX_SYSTEM_PATHS = (
 """The system paths that are readable inside bubblewrap. The last two are where /etc/resolv.conf may point."""
 
 
+_LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ","}
+"""The variables of links that hold lists, each with its separator."""
+
+
 class CannotStart(Misconfigured):
     """A program cannot start because of this machine or the profile, and not because of the agent or the issue."""
+
+    def __init__(self, message: str, program: str = "") -> None:
+        super().__init__(message)
+        self.program = program
+        """The name of the program, if it is missing or broken."""
 
 
 class ProgramNotInWorkspace(CannotStart):
@@ -83,6 +94,32 @@ class LaunchJob:
     """The runner's access tokens, which no log may show."""
     siblings: tuple[Path, ...] = ()
     """The copies of other repositories that lie beside the workspace."""
+    link: Link = field(default_factory=Link)
+    """What lets siblings stand in for pinned packages."""
+    git_settings: tuple[tuple[str, str], ...] = ()
+    """The settings with which git finds the dependencies of the workspace."""
+    borrowed: tuple[Path, ...] = ()
+    """The other paths outside the workspace that programs must be able to read."""
+
+    @property
+    def setup_commands(self) -> tuple[Command, ...]:
+        """The set-up commands, with those of ``link`` after the one that installs packages, and so before a build."""
+        commands = self.profile.setup_commands_for(self.repository)
+        installs = [
+            position for position, command in enumerate(commands, 1) if is_install_command(command)
+        ]
+        position = max(installs, default=len(commands))
+        return (*commands[:position], *self.link.commands, *commands[position:])
+
+    def format_for_people(self, command: Command) -> str:
+        """Return ``command`` as one line without secrets, and without the folders that lead to the workspace."""
+        shortened = (
+            self.secrets.mask(word)
+            .replace(str(self.workspace), ".")
+            .replace(str(self.workspace.parent), "..")
+            for word in command
+        )
+        return shell_join([*shortened])
 
     @property
     def secrets(self) -> SecretScanner:
@@ -125,9 +162,23 @@ class LaunchJob:
         wrapper = (
             tuple(self._build_bubblewrap_arguments(shared_paths))
             if shared_paths
-            else self.profile.wrapper
+            else self._mount_borrowed_paths(self.profile.wrapper)
         )
         return self.expand_command((*wrapper, *command), agent=agent)
+
+    def _mount_borrowed_paths(self, wrapper: Command) -> Command:
+        """Return ``wrapper`` with the option that mounts ``{clone}`` repeated for each borrowed path."""
+        mounts = [position for position, word in enumerate(wrapper) if "{clone}" in word]
+        if not mounts:
+            return wrapper
+        start = end = mounts[0]
+        while end + 1 in mounts:  # as in `--ro-bind {clone} {clone}`
+            end += 1
+        if start and wrapper[start - 1].startswith("-") and not wrapper[start].startswith("-"):
+            start -= 1
+        mount = wrapper[start : end + 1]
+        more = (word.replace("{clone}", str(path)) for path in self.borrowed for word in mount)
+        return (*wrapper[: end + 1], *more, *wrapper[end + 1 :])
 
     def expand_command(self, command: Command, *, agent: bool = False) -> Command:
         """Return ``command`` with its placeholders replaced by their values.
@@ -163,7 +214,8 @@ class LaunchJob:
         if program is None:
             raise CannotStart(
                 f"the profile {self.profile.name} needs the program {name}, which was not found or is not "
-                "executable: install it, or write its whole path in the profile"
+                "executable: install it, or write its whole path in the profile",
+                name,
             )
         if unsafe_word := find_unsafe_batch_argument((program, *command[1:])):
             raise CannotStart(
@@ -196,10 +248,20 @@ class LaunchJob:
         }
         return (
             environment.FIXED_VARIABLES
+            | environment.build_git_variables(self.git_settings)
             | passed_through
             | from_profile
+            | self._add_to_profile_variables(passed_through | from_profile)
             | dict(self.variables if agent else {})
         )
+
+    def _add_to_profile_variables(self, variables: Mapping[str, str]) -> dict[str, str]:
+        """Return the variables of ``link``. A list among them continues with the profile's own value."""
+        added = dict(self.link.variables)
+        for name, separator in _LIST_VARIABLES.items():
+            if name in added and name in variables:
+                added[name] += separator + variables[name]
+        return added
 
     def _expand_placeholders(self, word: str, repeated_value: str = "") -> str:
         """Replace the placeholders and a leading ``~`` in one word.
@@ -239,7 +301,12 @@ class LaunchJob:
             (
                 "--ro-bind-try",
                 dict.fromkeys(
-                    (*_SANDBOX_SYSTEM_PATHS, *installation_paths, *shared_paths.read, "{clone}")
+                    (
+                        *_SANDBOX_SYSTEM_PATHS,
+                        *installation_paths,
+                        *shared_paths.read,
+                        *map(str, (self.clone, *self.borrowed)),
+                    )
                 ),
             ),
             ("--bind-try", shared_paths.write),

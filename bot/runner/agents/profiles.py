@@ -27,9 +27,8 @@ from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import get_config_folder
+from bot.toolchains.toolchain import Command
 
-Command = tuple[str, ...]
-"""A program and its arguments."""
 PLACEHOLDER_NAMES = (
     *("prompt_file", "workspace", "clone", "files"),
     *("profiles", "dollars", "id", "variable", "sibling"),
@@ -45,7 +44,7 @@ MAX_SLOTS = 50
 _SHIPPED_PROFILES_FILE = Path(__file__).absolute().with_name("shipped.yml")
 _FORBIDDEN_PLACEHOLDERS = ("prompt", "task", "issue", "title", "body")
 """The placeholders that would put an issue's text into a command, and are therefore refused."""
-_REPOSITORY_KEYS = ("setup", "test", "siblings")
+_REPOSITORY_KEYS = ("setup", "test", "link", "pin", "siblings")
 """The keys that a profile may set for single repositories."""
 _SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600}
 _MAX_DURATION_SECONDS = 24 * 3600
@@ -53,7 +52,7 @@ _MAX_DURATION_SECONDS = 24 * 3600
 
 @dataclass(frozen=True)
 class RepositorySteps:
-    """The set-up commands, test commands and siblings for one repository.
+    """The commands and siblings for one repository.
 
     A field that is ``None`` falls back to the profile's value.
     """
@@ -61,6 +60,8 @@ class RepositorySteps:
     setup: tuple[Command, ...] | None = None
     test: tuple[Command, ...] | None = None
     siblings: tuple[str, ...] | None = None
+    link: tuple[Command, ...] | None = None
+    pin: tuple[Command, ...] | None = None
 
 
 @dataclass(frozen=True)
@@ -84,6 +85,8 @@ class AgentLaunchProfile:
     allow: tuple[str, ...] = ()
     setup: tuple[Command, ...] = ()
     test: tuple[Command, ...] = ()
+    link: tuple[Command, ...] | None = None
+    pin: tuple[Command, ...] | None = None
     tests_first: bool = False
     siblings: tuple[str, ...] = ()
     repositories: Mapping[str, RepositorySteps] = field(default_factory=dict)
@@ -134,6 +137,16 @@ class AgentLaunchProfile:
         candidates = (steps.test for steps in self._list_steps(repository))
         return next((test for test in candidates if test is not None), ())
 
+    def link_commands_for(self, repository: str) -> tuple[Command, ...] | None:
+        """Return the user's commands that link a sibling in ``repository``, or ``None`` for its toolchain's."""
+        candidates = (steps.link for steps in self._list_steps(repository))
+        return next((link for link in candidates if link is not None), None)
+
+    def pin_commands_for(self, repository: str) -> tuple[Command, ...] | None:
+        """Return the user's commands that move a pin in ``repository``, or ``None`` for its toolchain's."""
+        candidates = (steps.pin for steps in self._list_steps(repository))
+        return next((pin for pin in candidates if pin is not None), None)
+
     def lacks_tests(self, repository: str) -> bool:
         """Return whether the user has neither given ``repository`` a test command nor said that it has none."""
         return all(steps.test is None for steps in self._list_steps(repository))
@@ -148,7 +161,9 @@ class AgentLaunchProfile:
         matching_keys = [key for key in reversed([*self.repositories]) if fnmatchcase(name, key)]
         matching_keys.sort(key=lambda key: key != name)
         applicable_steps = [self.repositories[key] for key in matching_keys]
-        applicable_steps.append(RepositorySteps(self.setup or None, self.test or None))
+        applicable_steps.append(
+            RepositorySteps(self.setup or None, self.test or None, link=self.link, pin=self.pin)
+        )
         if name in self.accepted and all(steps.test is None for steps in applicable_steps):
             applicable_steps.append(self.accepted[name])
         return applicable_steps
@@ -369,7 +384,7 @@ def _parse_commands(entry: Entry) -> tuple[Command, ...]:
 
 
 def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
-    """Parse the set-up, tests and siblings that are given for single repositories or for patterns of names."""
+    """Parse the commands and siblings that are given for single repositories or for patterns of names."""
     steps_by_repository = {}
     for name, steps in entry.iter_mapping("acme/web: {test: [npm, test]}"):
         if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in steps_by_repository:
@@ -483,6 +498,8 @@ _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "allow": lambda entry: tuple(map(_parse_path_pattern, entry.iter_list("[tests/keys/*.pem]"))),
     "setup": _parse_commands,
     "test": _parse_commands,
+    "link": _parse_commands,
+    "pin": _parse_commands,
     "tests_first": Entry.parse_boolean,
     "siblings": _parse_siblings,
     "repositories": _parse_repositories,

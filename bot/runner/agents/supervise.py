@@ -11,7 +11,7 @@ from asyncio.subprocess import PIPE
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import closing, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
@@ -25,13 +25,13 @@ from bot.runner.agents.output import (
     OutputReader,
     classify_error,
 )
-from bot.runner.agents.profiles import Command
 from bot.runner.agents.summary import SummaryStore
 from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import shell_join
+from bot.toolchains.toolchain import Command
 
 if TYPE_CHECKING:
     from bot.runner.agents.acp_session import AcpSession
@@ -64,6 +64,8 @@ class ProgramEnding:
     """A sentence that ecos wrote about the ending. It may be shown on GitHub."""
     output: str = ""
     """The end of the log. It must not be shown on GitHub."""
+    command: Command = ()
+    """The set-up or test command that ended, without the wrapper."""
 
 
 @dataclass
@@ -133,9 +135,7 @@ async def run_setup(job: LaunchJob) -> ProgramEnding:
 
     The ending's kind is ``exited`` if each command succeeded, or if there is none.
     """
-    return await _run_commands(
-        job, "the set-up command", job.profile.setup_commands_for(job.repository)
-    )
+    return await run_commands(job, "the set-up command", job.setup_commands)
 
 
 async def run_tests(job: LaunchJob) -> ProgramEnding:
@@ -143,12 +143,12 @@ async def run_tests(job: LaunchJob) -> ProgramEnding:
 
     The ending's kind is ``exited`` if each command succeeded, or if there is none.
     """
-    return await _run_commands(
+    return await run_commands(
         job, "the test command", job.profile.test_commands_for(job.repository)
     )
 
 
-async def _run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...]) -> ProgramEnding:
+async def run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...]) -> ProgramEnding:
     """Run ``commands`` in order until one fails, and return the last ending. ``name`` names them in messages."""
     ending = ProgramEnding("exited")
     for command in commands:
@@ -158,8 +158,9 @@ async def _run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...]
         try:
             run = _SupervisedProgram(job, name, job.wrap_command(command), None, progress)
         except ProgramNotInWorkspace as error:
-            return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error))
-        if (ending := await run.run(run.wait_for_exit)).kind != "exited":
+            return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command)
+        ending = replace(await run.run(run.wait_for_exit), command=command)
+        if ending.kind != "exited":
             break
     return ending
 
@@ -269,7 +270,8 @@ class _SupervisedProgram:
             await self.process.start()
         except OSError as error:
             raise CannotStart(
-                f"{self._command[0]} cannot be started ({error.strerror}): check that it runs in a terminal"
+                f"{self._command[0]} cannot be started ({error.strerror}): check that it runs in a terminal",
+                self._command[0],
             ) from None
         self._started_at = self._last_alive_at = time.monotonic()
         self._reader_tasks = [

@@ -1,49 +1,47 @@
 """Runs a profile's set-up and tests on a base branch, without an agent's changes."""
 
-from dataclasses import dataclass
 from pathlib import Path
-from typing import Literal
 
-from bot.runner.agents import launch, supervise
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, FailedCommand
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.failure_comparison import FailureSignature, build_failure_signature
-from bot.runner.git.base_copy import BaseCommit, check_out_base
+from bot.runner.commit_tests import CommandFailure, CommitTester
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.libraries.siblings import SiblingFetcher
+from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.siblings import SiblingFetcher
-
-
-@dataclass(frozen=True, slots=True)
-class BaseFailure:
-    """How a base branch failed without an agent's changes: in its set-up or in its tests."""
-
-    stage: Literal["setup-failed", "base-failed"]
-    failure: FailureSignature
 
 
 async def run_checks_on_base(
     parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool
-) -> BaseFailure | None:
+) -> CommandFailure | None:
     """Run the set-up on ``base``, and the tests if ``with_tests``. Return the failure, or ``None`` if it passes.
 
     Raises Outage, OSError and CannotStart.
     """
-    copies = await SiblingFetcher(parts, base.repository, for_base=True).fetch(base.issues)
-    async with check_out_base(parts.workspaces, base, copies) as room:
-        job = launch.LaunchJob(
-            parts.profile,
-            base.repository,
-            workspace=room.tree,
-            clone=parts.workspaces.get_clone(base.remote).path / "objects",
-            folder=parts.folder.get_base_branch_files(base.repository).scratch,
-            log=log,
-            environment=parts.environment,
-            tokens=(parts.pulls.token(),),
-            siblings=room.list_copies(),
-        )
-        add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
-        ending = await supervise.run_setup(job)
-        if ending.kind != "exited":
-            return BaseFailure("setup-failed", build_failure_signature(ending, job))
-        if with_tests and (ending := await supervise.run_tests(job)).kind != "exited":
-            return BaseFailure("base-failed", build_failure_signature(ending, job))
-    return None
+    fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
+    siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
+    surroundings = await gather_surroundings(
+        parts,
+        base.repository,
+        base.remote,
+        base.commit,
+        siblings,
+        with_stand_ins=base.with_stand_ins,
+    )
+    add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
+    tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log)
+    target = CheckoutTarget("base", base.branch, base.commit, base)
+    return await tester.test(target, surroundings, with_tests=with_tests)
+
+
+def describe_failed_command(failure: CommandFailure) -> FailedCommand:
+    """Return what the bot is told of a command that fails for a reason outside the work."""
+    command = failure.job.format_for_people(failure.ending.command)
+    return FailedCommand(command[:MAX_COMMAND_CHARS], failure.unreadable[:200])
+
+
+def explain_fault(failure: CommandFailure) -> str:
+    """Return the words for the terminal that say how a command has failed, and name it."""
+    failed = describe_failed_command(failure)
+    cause = f", since it has no access to {failed.unreadable}" if failed.unreadable else ""
+    return f"{failure.ending.detail} (`{failed.command}`{cause})"

@@ -5,15 +5,16 @@ import time
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from math import inf
+from typing import Literal
 
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.blame.base import run_checks_on_base
-from bot.runner.git.base_copy import BaseCommit
+from bot.runner.blame.base import explain_fault, run_checks_on_base
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pulls import RemoteRepository
 from bot.vocabulary import RepoName
@@ -133,13 +134,14 @@ class BaseBranchWatcher:
         parts = self._parts
         name = base.repository
         log = parts.folder.get_base_branch_files(name).log
-        base_failure = await run_checks_on_base(
-            parts, base, log, with_tests=not parts.profile.tests_first
-        )
-        stage = base_failure.stage if base_failure else None
+        with_tests = not (parts.profile.tests_first or base.with_stand_ins)
+        base_failure = await run_checks_on_base(parts, base, log, with_tests=with_tests)
+        stage: Literal["setup-failed", "base-failed"] | None = None
+        if base_failure:
+            stage = "setup-failed" if base_failure.is_set_up else "base-failed"
         await parts.bot.call(BASE, runs.BaseReport(parts.profile.name, self._runner, name, stage))
         detail = f"{name} no longer waits: {base.branch} passes."
         if base_failure:
-            detail = f"{name} still waits: on {base.branch}, {base_failure.failure.ending}. Its output is in {log}"
+            detail = f"{name} still waits: on {base.branch}, {explain_fault(base_failure)}. Its output is in {log}"
         parts.report(RunnerEvent(event="notice", detail=detail))
         return base_failure is None

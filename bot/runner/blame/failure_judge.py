@@ -13,7 +13,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
-from bot.runner.blame.base import run_checks_on_base
+from bot.runner.blame.base import describe_failed_command, explain_fault, run_checks_on_base
 from bot.runner.blame.failure_comparison import (
     FailureSignature,
     build_agent_failure_signature,
@@ -22,7 +22,8 @@ from bot.runner.blame.failure_comparison import (
     keep_stable_lines,
 )
 from bot.runner.blame.trial import prepare_trial, run_trial
-from bot.runner.git.base_copy import BaseCommit
+from bot.runner.commit_tests import CommandFailure
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
@@ -39,6 +40,7 @@ class FailureJudge:
     ) -> None:
         self._parts = parts
         self._job = job
+        self._log = parts.folder.get_issue_files(job.item).log
         file = parts.folder.get_failures_path(parts.profile.name)
         self._failures = AgentFailures(file, parts.workspaces.git)
         self._known_outage = self._failures.find_outage()
@@ -86,50 +88,54 @@ class FailureJudge:
         return await run_trial(trial, self._parts.workspaces.git, self._trial_progress)
 
     async def judge_set_up(
-        self, workspace: Workspace, ending: supervise.ProgramEnding
+        self, workspace: Workspace, failure: CommandFailure
     ) -> AttemptResult | None:
         """Return a result that does not count against the issue if the failed set-up also fails on the base."""
         if self._job.despite_base:
             return None
-        if workspace.commit == workspace.base_commit and not self._job.joint:  # It ran on the base.
-            detail = f"{ending.detail} on {workspace.base}, so this uses up no attempt"
-            return AttemptResult(
-                AgentAttemptEnding.SETUP_FAILED, detail, base=self._get_base(workspace)
-            )
-        return await self._compare_with_base(workspace, ending, with_tests=False)
+        base = replace(self.get_base(workspace), with_stand_ins=failure.is_link)
+        has_unmerged_work = self._job.joint or failure.job.link.commands
+        if workspace.commit == base.commit and not has_unmerged_work:  # It ran on the base.
+            detail = f"{explain_fault(failure)} on {base.branch}, so this uses up no attempt"
+            return _blame_repository(detail, base, failure)
+        base_failure = await run_checks_on_base(self._parts, base, self._log, with_tests=False)
+        return await self._compare_with_base(base, failure, base_failure) if base_failure else None
+
+    async def test_base(self, workspace: Workspace) -> CommandFailure | None:
+        """Run set-up and tests on the base of the work, and return how they fail, if they do."""
+        base = self.get_base(workspace)
+        return await run_checks_on_base(self._parts, base, self._log, with_tests=True)
 
     async def judge_tests(
-        self, workspace: Workspace, ending: supervise.ProgramEnding
+        self, workspace: Workspace, failure: CommandFailure, base_failure: CommandFailure
     ) -> AttemptResult | None:
-        """Return a result that does not count against the issue if the failed tests also fail on the base."""
+        """Return a result that does not count against the issue if the tests fail as those of the base do."""
         if self._job.despite_base or self._parts.profile.tests_first:
             return None
-        return await self._compare_with_base(workspace, ending, with_tests=True)
+        return await self._compare_with_base(self.get_base(workspace), failure, base_failure)
 
     async def _compare_with_base(
-        self, workspace: Workspace, ending: supervise.ProgramEnding, *, with_tests: bool
+        self, base: BaseCommit, failure: CommandFailure, base_failure: CommandFailure
     ) -> AttemptResult | None:
-        """Run the same commands on the base, and return a result if they fail there in the same way."""
-        job = self._parts.build_launch_job(self._job, workspace)
-        base = self._get_base(workspace)
-        base_failure = await run_checks_on_base(self._parts, base, job.log, with_tests=with_tests)
-        if base_failure is None:
-            return None
-        on_work = build_failure_signature(ending, job)
-        if not contains_base_failure(base_failure.failure, on_work):
+        """Return a result if the work has failed in the same way as the base."""
+        on_work = build_failure_signature(failure.ending, failure.job)
+        on_base = build_failure_signature(base_failure.ending, base_failure.job)
+        if not contains_base_failure(on_base, on_work):
             # The output may differ with each run, as a random path does. A second run shows which lines do.
-            second_failure = await run_checks_on_base(
-                self._parts, base, job.log, with_tests=with_tests
+            second = await run_checks_on_base(
+                self._parts, base, self._log, with_tests=not failure.is_set_up
             )
-            if not second_failure or not contains_base_failure(
-                keep_stable_lines(base_failure.failure, second_failure.failure), on_work
+            if not second or not contains_base_failure(
+                keep_stable_lines(on_base, build_failure_signature(second.ending, second.job)),
+                on_work,
             ):
-                add_to_log(job.log, f"=== {base.branch} fails too, but in another way")
+                add_to_log(self._log, f"=== {base.branch} fails too, but in another way")
                 return None
-        detail = f"{ending.detail}, as it does on {base.branch} without the agent's changes, so this uses up no attempt"
-        return AttemptResult(AgentAttemptEnding(base_failure.stage), detail, base=base)
+        failed = explain_fault(failure) if failure.is_set_up else failure.ending.detail
+        detail = f"{failed}, as it does on {base.branch} without the agent's changes, so this uses up no attempt"
+        return _blame_repository(detail, base, base_failure)
 
-    def _get_base(self, workspace: Workspace) -> BaseCommit:
+    def get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(
             self._job.repository,
             workspace.remote,
@@ -137,3 +143,12 @@ class FailureJudge:
             workspace.base_commit,
             workspace.issues,
         )
+
+
+def _blame_repository(detail: str, base: BaseCommit, failure: CommandFailure) -> AttemptResult:
+    if not failure.is_set_up:
+        return AttemptResult(AgentAttemptEnding.BASE_FAILED, detail, base=base)
+    failed_command = describe_failed_command(failure)
+    return AttemptResult(
+        AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command
+    )

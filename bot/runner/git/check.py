@@ -2,19 +2,24 @@
 
 import asyncio
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from fnmatch import fnmatchcase
+from pathlib import Path
 
 from bot.runner.git.diff import FileChange, read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, sanitize_message
+from bot.runner.git.project_files import read_project_files
+from bot.runner.git.served import SERVED_ADDRESS_PATTERN
+from bot.runner.git.sibling_paths import find_named_siblings
 from bot.text.credential_files import (
     is_credential_file_name,
     is_example_file_name,
     starts_with_private_key_header,
 )
 from bot.text.secrets import SecretScanner
+from bot.toolchains.table import is_manifest
 
 MEBIBYTE = 2**20
 MAX_FILE_BYTES = 50 * MEBIBYTE
@@ -39,6 +44,10 @@ class PathProblem(Enum):
     DELETED = "has a conflict, since it was deleted on GitHub: delete it, and move what you need elsewhere"
     NESTED = "is a git repository of its own: delete its .git, or the folder"
     LFS = "belongs in Git LFS, whose files cannot be pushed: undo its change"
+    SIBLING_PATH = "has a path to a sibling, which no other checkout has: undo that, since ecos links siblings itself"
+    SERVED_ADDRESS = (
+        "has the address of the runner's copy of a repository: write its address on GitHub"
+    )
 
 
 Findings = Mapping[str, PathProblem]
@@ -52,6 +61,8 @@ class PublishRules:
     secrets: SecretScanner = field(default_factory=SecretScanner)
     allowed: Sequence[str] = ()
     """Patterns of the paths that are published as they are, unless they hold a secret whose value is known."""
+    siblings: Sequence[Path] = ()
+    """The folders beside the working tree, to which no manifest may get a path."""
 
     def is_allowed(self, path: str) -> bool:
         """Return whether ``path`` matches one of the ``allowed`` patterns, or lies in an allowed folder."""
@@ -61,17 +72,25 @@ class PublishRules:
         )
 
 
+def is_workflow_file(path: str) -> bool:
+    """Return whether ``path`` belongs to a workflow, which would run with the repository's secrets."""
+    return path.lower().startswith(".github/workflows/")
+
+
 async def check_changes(
     git: Git,
-    diffs: Sequence[Mapping[str, FileChange]],
+    diffs_by_parent: Mapping[str, Mapping[str, FileChange]],
     workspace_findings: Findings,
     rules: PublishRules,
 ) -> Findings:
     """Return the problems that forbid publishing a tree. Content that GitHub already has is no problem.
 
-    ``diffs`` has the difference from each parent of the future commit to the tree. ``workspace_findings`` are
-    the problems that only the workspace shows.
+    ``diffs_by_parent`` has the difference from each parent of the future commit to the tree.
+    ``workspace_findings`` are the problems that only the workspace shows.
     """
+    diffs = list(diffs_by_parent.values())
+    if rules.siblings and any(map(is_manifest, diffs[0])):
+        rules = await _exempt_known_siblings(git, diffs_by_parent, rules)
     changed_files = [
         [diff[path] for diff in diffs]
         for path, change in diffs[0].items()
@@ -92,6 +111,17 @@ async def check_changes(
         contents = await read_blob_contents(git, _collect_object_ids(batch) & sizes.keys())
         findings |= await asyncio.to_thread(_check_contents, batch, contents, rules)
     return findings
+
+
+async def _exempt_known_siblings(
+    git: Git, parents: Iterable[str], rules: PublishRules
+) -> PublishRules:
+    """Return ``rules`` without the siblings to which a manifest on GitHub has a path already."""
+    siblings = set(rules.siblings)
+    for parent in parents:
+        for path, text in (await read_project_files(git, parent)).texts.items():
+            siblings -= find_named_siblings(path, text, siblings)
+    return replace(rules, siblings=tuple(siblings))
 
 
 def describe_findings(findings: Findings, secrets: SecretScanner) -> str:
@@ -155,7 +185,7 @@ def _is_example_or_allowed(path: str, rules: PublishRules) -> bool:
 def _check_contents(
     batch: Sequence[ChangesFromParents], contents: Mapping[str, bytes], rules: PublishRules
 ) -> Findings:
-    """Find the files in ``batch`` that add a secret, a key file or conflict markers."""
+    """Find the files in ``batch`` that add a secret, a key file, conflict markers or a path of this machine."""
     findings = {}
     for versions in batch:
         path = versions[0].path
@@ -179,7 +209,22 @@ def _check_contents(
             for earlier_text in earlier_texts
         ):
             findings[path] = PathProblem.MARKERS
+        elif problem := _check_local_paths(path, text, earlier_texts, rules):
+            findings[path] = problem
     return findings
+
+
+def _check_local_paths(
+    path: str, text: str, earlier_texts: Sequence[str], rules: PublishRules
+) -> PathProblem | None:
+    """Return the problem of a file that has come to depend on a folder which only this machine has."""
+    had_address = any(map(SERVED_ADDRESS_PATTERN.search, earlier_texts))
+    if SERVED_ADDRESS_PATTERN.search(text) and not had_address:
+        return PathProblem.SERVED_ADDRESS
+    is_checked = rules.siblings and is_manifest(path) and not rules.is_allowed(path)
+    if is_checked and find_named_siblings(path, text, rules.siblings):
+        return PathProblem.SIBLING_PATH
+    return None
 
 
 def _decode_content(content: bytes) -> str:

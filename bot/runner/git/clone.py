@@ -165,6 +165,19 @@ class BareClone:
                 return refs[ORIGIN_REF_PREFIX + name]
         return ""
 
+    async def fetch_everything(self, remote: RemoteRepository) -> dict[str, str]:
+        """Fetch all branches and tags under their own names, and return the refs. This is only for a mirror."""
+        self.make_folder()
+        async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+            await self._create_if_missing(git)
+            self._remove_stale_locks("*.lock", "refs/**/*.lock")
+            refspecs = ("+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*")
+            options = ("--quiet", "--prune", "--no-write-fetch-head")
+            await self._bind_with_credentials(git, remote)(
+                "fetch", *options, "--", remote.clone_url, *refspecs
+            )
+            return await self.read_refs()
+
     async def _create_if_missing(self, git: Git) -> None:
         if not self.path.exists():
             temporary_path = self.path.with_suffix(".new")

@@ -62,6 +62,12 @@ class WorkspaceRecord:
     """The ignored files and folders that the set-up command made."""
     siblings: tuple[str, ...] = ()
     """The commits of the sibling repositories that are copied beside the workspace."""
+    stand_ins: tuple[str, ...] = ()
+    """Those of ``siblings`` that stand in for pinned packages."""
+    undone_edits: tuple[str, ...] = ()
+    """The files of siblings that agents changed since the last push, each as ``../NAME/PATH``."""
+    submodule_heads: dict[str, str] | None = None
+    """The commit that each submodule had checked out when the runner last looked. Earlier versions lack it."""
     joint_branch: str = ""
     """The plan's branch on GitHub, if the work joins one. ``branch`` is then only on this machine."""
 

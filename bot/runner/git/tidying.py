@@ -13,13 +13,19 @@ from bot.runner.git.tree import WorkingTree
 async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -> str:
     """Return a commit like ``commit``, but without the changes that are not part of the work.
 
-    Those are litter, nested repositories, the agent's own settings, and edits that change only line ends.
+    Those are litter, nested repositories, submodules at a stand-in's commit, the agent's own settings, and
+    edits that change only line ends.
     """
     start = record.start
     diff = await read_diff(tree.git, start, commit)
     changes = [change for path, change in diff.items() if not tree.rules.is_allowed(path)]
     litter = find_litter(change.path for change in changes if change.is_new)
     nested = await _find_nested_repositories(tree, diff)
+    linked = [
+        path
+        for path, change in diff.items()
+        if change.old_mode == SUBMODULE_MODE and change.new_id in record.stand_ins
+    ]
     ignored = await _find_newly_ignored(tree, diff, record.commit, commit)
     edited = [
         change for change in changes if change.has_content and change.old_mode == change.new_mode
@@ -35,7 +41,8 @@ async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -
             if change.new_mode == "100644" and change.path not in handled_paths
         ]
     changes_to_reset = [
-        diff[path] for path in (*litter, *nested, *ignored, *pointless_edits, *paths_to_restage)
+        diff[path]
+        for path in (*litter, *nested, *linked, *ignored, *pointless_edits, *paths_to_restage)
     ]
     if not changes_to_reset:
         return commit

@@ -13,9 +13,11 @@ from pathlib import Path
 
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.diff import SUBMODULE_MODE
 from bot.runner.git.litter import find_litter
 from bot.runner.git.pointers import find_lfs_contents, find_missing_submodules
 from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, split_nul_separated
+from bot.runner.git.served import SERVED_FOLDER_NAME, ServedCopy
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
 
@@ -72,6 +74,8 @@ class WorkingTree:
         self.has_agent_committed = False
         """Whether :meth:`commit_files` found HEAD at another commit than the runner had left it."""
         self.converts_line_ends = False
+        self.moved_submodules = set[str]()
+        """The submodules that :meth:`commit_files` commits as they are checked out."""
         environment = {
             name: value for name, value in git.environment.items() if name in _INHERITED_VARIABLES
         }
@@ -123,7 +127,7 @@ class WorkingTree:
 
     def _write_git_file(self, name: str, text: str) -> None:
         """Write the file ``name`` in ``.git`` without following a link, unless it already has this content."""
-        path = self._git_folder / name
+        path = Path(os.path.normpath(self._git_folder / name))
         data = text.encode(errors="surrogateescape")
         with suppress(OSError):
             status = path.lstat()
@@ -142,6 +146,32 @@ class WorkingTree:
         for ref in (ORIGIN_REF_PREFIX + branch for branch in branches):
             if ref in refs:
                 self._write_git_file(ref, f"{refs[ref]}\n")
+
+    def write_dependency_files(
+        self, served: Iterable[ServedCopy], link_files: Mapping[str, str]
+    ) -> None:
+        """Write exactly these ``served`` copies, and the files of a link, which are in ``.git`` or beside the tree."""
+        remove_tree(self._git_folder / SERVED_FOLDER_NAME)
+        for copy in served:
+            for name, text in copy.list_files().items():
+                self._write_git_file(name, text)
+        for path, text in link_files.items():
+            self._write_git_file(f"../{path}", text)
+
+    async def read_submodule_heads(self) -> dict[str, str]:
+        """Return the commit that each submodule has checked out, by its path."""
+        if not (self._path / ".gitmodules").exists():
+            return {}
+        heads = await _read_submodule_entries(self.git)
+        heads = {path: commit for path, commit in heads.items() if self._is_nested_repository(path)}
+        modified = split_nul_separated(await self.git("ls-files", "-z", "--modified"))
+        # Staging into a scratch index reads a submodule's HEAD without running git inside of it.
+        scratch_index = self._git_folder / "submodules.index"
+        scratch_git = self.git.in_folder(self._path, GIT_INDEX_FILE=str(scratch_index))
+        remove_tree(scratch_index)
+        for path in heads.keys() & modified:
+            await scratch_git("update-index", "--add", "--", path, ok=(0, 128))
+        return heads | await _read_submodule_entries(scratch_git)
 
     async def check_out(self, commit: str, *, clean: bool) -> None:
         """Reset the branch and the files to ``commit``.
@@ -238,8 +268,10 @@ class WorkingTree:
         self.ignore_paths(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():
-            # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
-            if path not in litter and not self._is_nested_repository(path):
+            # Any other submodule may only be behind after a merge, or have a stand-in checked out.
+            if path in self.moved_submodules or not (
+                path in litter or self._is_nested_repository(path)
+            ):
                 files.append(path)
             elif path not in litter and is_untracked:
                 self.uncommittable_paths[path.rstrip("/")] = PathProblem.NESTED
@@ -351,6 +383,16 @@ class WorkingTree:
     def _read_excludes(self) -> str:
         file = self._git_folder / "info/exclude"
         return file.read_text("utf-8", "surrogateescape") if file.is_file() else ""
+
+
+async def _read_submodule_entries(git: Git) -> dict[str, str]:
+    """Return the commit of each submodule in git's index, by its path."""
+    rows = (
+        row.partition("\t") for row in split_nul_separated(await git("ls-files", "-z", "--stage"))
+    )
+    return {
+        path: entry.split(" ")[1] for entry, _, path in rows if entry.startswith(SUBMODULE_MODE)
+    }
 
 
 def _format_settings(settings: Mapping[str, str]) -> str:

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.git.clone import BareClone
+from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git, split_nul_separated
 from bot.system.files import is_link, remove_file, remove_tree
 
@@ -73,8 +74,8 @@ def _load_saved_file_stamps(file: Path) -> FileStamps | None:
 class WorkFolder:
     """The folder that holds one working tree and the copies of its sibling repositories.
 
-    ``key`` is an issue's number, or ``base``. Callers must hold the folder's lock. Its methods raise Outage
-    and OSError.
+    ``key`` is an issue's number, or the name of a fresh checkout. Callers must hold the folder's lock.
+    Its methods raise Outage and OSError.
     """
 
     def __init__(self, clone: BareClone, key: int | str) -> None:
@@ -86,6 +87,30 @@ class WorkFolder:
     def list_copies(self) -> tuple[Path, ...]:
         """List the folders of the sibling copies that the runner has put here."""
         return tuple(self.path / index.name for index in sorted(self._indexes_folder.glob("*")))
+
+    async def find_edits(self, git: Git, copies: Sequence[Copy]) -> list[str]:
+        """Find the files of ``copies`` that were changed, deleted or added since the set-up.
+
+        Each is written as ``../NAME/PATH``.
+        """
+        edits = []
+        for copy in copies:
+            index = self._get_index_path(copy)
+            if not (_is_real_folder(self.path / copy.name) and index.exists()):
+                continue
+            output = await self._bind_git(git, copy)(
+                "ls-files", "-z", "--modified", "--others", "--exclude-standard"
+            )
+            built = _load_saved_file_stamps(index.with_suffix(".built")) or {}
+            paths = set(split_nul_separated(output)) - built.keys()
+            edits += [
+                f"../{copy.name}/{path}" for path in sorted(paths - find_litter(paths).keys())
+            ]
+        return edits
+
+    def remove_copies(self) -> None:
+        for folder in self.list_copies():
+            remove_tree(folder)
 
     async def sync_copies(self, git: Git, copies: Sequence[Copy]) -> bool:
         """Reset each of ``copies`` to its commit, and remove everything else that lies beside the working tree.
@@ -107,9 +132,10 @@ class WorkFolder:
     async def record_built_files(self, git: Git) -> None:
         """Record the files that the set-up has added to the copies since :meth:`sync_copies`.
 
-        Those files may stay as long as nobody changes them.
+        Those files may stay as long as nobody changes them. Its changes to other files are undone.
         """
         for copy in self._synced_copies:
+            await self._restore_tracked_files(git, copy)
             stamps = await self._stamp_untracked(git, copy)
             self._get_index_path(copy).with_suffix(".built").write_text(json.dumps(stamps), "ascii")
 

@@ -22,7 +22,13 @@ from bot.runner.git.branches import (
     list_earlier_branches,
 )
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings
+from bot.runner.git.check import (
+    PathProblem,
+    PublishRules,
+    check_changes,
+    describe_findings,
+    is_workflow_file,
+)
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
@@ -36,12 +42,17 @@ from bot.runner.git.push_errors import (
     PullClosed,
 )
 from bot.runner.git.record import WorkspaceRecord, read_record, write_record
+from bot.runner.git.served import ServedCopy
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.work_folder import Copy, WorkFolder
 from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
+from bot.toolchains.toolchain import LINKS_FOLDER
+
+MAX_UNDONE_EDITS = 20
+"""The number of edited files of siblings that are named to the agent and in the pull request."""
 
 Refs = Mapping[str, str]
 """The commit id of each git ref."""
@@ -75,6 +86,8 @@ class Workspace:
         self.ref = record.ref
         self.base = record.remote.default_branch
         self._work_folder = WorkFolder(self._clone, self.ref.number)
+        self.checkout_name = f"{self.ref.number}t"
+        """The name of the fresh checkout in which the work is tested."""
         self._path_stem = self._clone.folder / str(self.ref.number)
         """The path that, with different suffixes, names the files about the workspace.
 
@@ -134,6 +147,22 @@ class Workspace:
     def commit(self) -> str:
         """The commit that has the workspace's files as the runner last saw them."""
         return self._record.commit
+
+    @property
+    def commit_to_set_up(self) -> str:
+        """The commit whose files the set-up gets. It could not read a file with conflict markers."""
+        record = self._record
+        return (record.pushed or record.base) if record.conflicts else record.commit
+
+    @property
+    def head_commit(self) -> str:
+        """The newest commit of the branch on GitHub, as the runner last saw it."""
+        return self._record.pushed
+
+    @property
+    def undone_edits(self) -> tuple[str, ...]:
+        """The files of siblings that agents changed since the last push, each as ``../NAME/PATH``."""
+        return self._record.undone_edits
 
     @property
     def base_commit(self) -> str:
@@ -197,6 +226,7 @@ class Workspace:
             self._save_record(busy=True)
             tree = await self._open_tree(git)
             await tree.check_out(record.commit, clean=not is_gone)
+            record.submodule_heads = await tree.read_submodule_heads()
             self._save_record(busy=False)
             return tree
         tree = await self._open_tree(git)
@@ -204,11 +234,18 @@ class Workspace:
         await rebasing.record_remaining_conflicts(tree, record, unmerged)
         self._save_record(busy=False)
         await rebasing.clear_unmerged_entries(tree, unmerged)
+        heads = await tree.read_submodule_heads()
+        if record.submodule_heads is not None:
+            tree.moved_submodules = {
+                path for path, _ in heads.items() - record.submodule_heads.items()
+            }
         commit = await tree.commit_files(record.commit, record.start)
         if record.start:
             commit = await tidy_commit(tree, record, commit)
         await rebasing.drop_edited_conflicts(tree, record)
-        await self._store_commit_and_record(git, replace(record, commit=commit))
+        await self._store_commit_and_record(
+            git, replace(record, commit=commit, submodule_heads=heads)
+        )
         return tree
 
     async def _store_commit_and_record(self, git: Git, record: WorkspaceRecord) -> None:
@@ -307,26 +344,50 @@ class Workspace:
         tree.write_remote_refs(refs, self.base, self.branch)
         self.joined_issues = await find_joined_issues(self._clone.git, self._record)
 
-    async def place_siblings(self, copies: Sequence[Copy]) -> None:
-        """Put exactly these ``copies`` beside the workspace. If they have changed, the set-up has to run again."""
+    async def place_siblings(self, copies: Sequence[Copy], stand_ins: Sequence[Copy] = ()) -> None:
+        """Put exactly these ``copies`` beside the workspace, and undo what agents have changed in them.
+
+        If they or the ``stand_ins`` among them have changed, the set-up has to run again.
+        """
         async with self._run_locked_step("place the siblings of") as git:
+            record = self._record
+            edits = (*record.undone_edits, *await self._work_folder.find_edits(git, copies))
+            record.undone_edits = tuple(dict.fromkeys(edits))[:MAX_UNDONE_EDITS]
             commits = tuple(copy.commit for copy in copies)
-            has_built_files = await self._work_folder.sync_copies(git, copies)
-            if commits != self._record.siblings or not has_built_files:
-                self._record.siblings = commits
-                self._record.set_up = False
-                self._save_record(busy=self._record.busy)
+            linked_commits = tuple(copy.commit for copy in stand_ins)
+            has_changed = (commits, linked_commits) != (record.siblings, record.stand_ins)
+            record.set_up &= not has_changed
+            self._save_record(busy=record.busy)
+            if has_changed and record.siblings:
+                # A package manager would keep what it has built from the earlier files.
+                await self._remove_installed_files(git)
+                await asyncio.to_thread(self._work_folder.remove_copies)
+            record.set_up &= await self._work_folder.sync_copies(git, copies)
+            record.siblings = commits
+            record.stand_ins = linked_commits
+            self._save_record(busy=record.busy)
             if copies and self.path != self._work_folder.tree:
                 await self._migrate_old_workspace(git)
+
+    async def write_dependency_files(
+        self, served: Sequence[ServedCopy], link_files: Mapping[str, str]
+    ) -> None:
+        """Write the copies of private dependencies and the files of a link, after :meth:`place_siblings`."""
+        async with self._run_locked_step("serve the dependencies of") as git:
+            (await self._open_tree(git)).write_dependency_files(served, link_files)
+
+    async def _remove_installed_files(self, git: Git) -> None:
+        tree = await self._open_tree(git)
+        await asyncio.to_thread(remove_tree, self.path / LINKS_FOLDER)
+        for path in self._record.installed:
+            await tree.git("--literal-pathspecs", "clean", "-fdqX", "--", path)
 
     async def _migrate_old_workspace(self, git: Git) -> None:
         """Move a workspace that an earlier version of ecos made into its work folder.
 
         The files that its set-up installed are removed, since they may name the old path.
         """
-        tree = await self._open_tree(git)
-        for path in self._record.installed:
-            await tree.git("--literal-pathspecs", "clean", "-fdqX", "--", path)
+        await self._remove_installed_files(git)
         await asyncio.to_thread(remove_tree, self._work_folder.tree)
         replace_file(self.path, self._work_folder.tree)
 
@@ -357,12 +418,7 @@ class Workspace:
         async with self._run_locked_step("set up") as git:
             self._save_record(busy=True)
             tree = await self._open_tree(git)
-            record = self._record
-            # A set-up could not read a file with conflict markers.
-            conflict_free_commit = (
-                (record.pushed or record.base) if record.conflicts else record.commit
-            )
-            await tree.check_out(conflict_free_commit, clean=False)
+            await tree.check_out(self.commit_to_set_up, clean=False)
             self._untracked_before_set_up = {
                 *await tree.list_untracked(),
                 *await tree.list_untracked("--ignored"),
@@ -380,6 +436,7 @@ class Workspace:
             installed = {*await tree.list_untracked("--ignored")} - self._untracked_before_set_up
             self._record.installed = tuple(sorted(installed.union(self._record.installed)))
             await self._work_folder.record_built_files(git)
+            self._record.submodule_heads = await tree.read_submodule_heads()
             self._record.set_up = True
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
@@ -405,14 +462,15 @@ class Workspace:
                 path: PathProblem.DELETED if conflict.is_deleted else PathProblem.CONFLICT
                 for path, conflict in record.conflicts.items()
             }
-            diffs_from_parents = [diffs[parent] for parent in record.parents]
+            diffs_by_parent = {parent: diffs[parent] for parent in record.parents}
+            rules = replace(self._rules, siblings=self.siblings)
             return CheckedChanges(
                 commit=record.commit,
                 files=tuple(diffs[record.base]),
                 unpublished=tuple(diffs[record.start]),
                 edited=bool(diffs[record.start]) or record.had_conflicts,
                 findings=await check_changes(
-                    self._clone.git, diffs_from_parents, workspace_findings, self._rules
+                    self._clone.git, diffs_by_parent, workspace_findings, rules
                 ),
             )
 
@@ -423,7 +481,7 @@ class Workspace:
             return bool(await read_diff(self._clone.git, commit, self.commit))
 
     async def find_ignored_sources(self) -> tuple[str, ...]:
-        """Find the source files that an agent wrote and that git ignores. The tests see them, but GitHub will not."""
+        """Find the source files that an agent wrote and that git ignores. GitHub will not get them."""
         async with self._run_locked_step("look at the work on") as git:
             tree = await self._open_tree(git)
             ignored = await tree.list_untracked("--ignored")
@@ -450,20 +508,18 @@ class Workspace:
         if changes.findings:
             raise ContentRefused(describe_findings(changes.findings, self._rules.secrets))
 
-    async def publish(self, changes: CheckedChanges, message: str) -> bool:
-        """Push the tree of ``changes`` as one new commit, and return whether the work is published.
+    async def publish(self, changes: CheckedChanges, commit: str) -> bool:
+        """Push ``commit``, which :meth:`build_commit` made of ``changes``, and return whether the work is published.
 
         The result is False if people changed the branch or its base meanwhile. The work was then rebased, and
         must be collected and tested again. Besides Outage, this raises ContentRefused, PullClosed,
-        PlanBranchConflict, NeedsPerson and SigningFailed.
+        PlanBranchConflict and NeedsPerson.
         """
         self.raise_for_findings(changes)
         async with self._run_locked_step("push the branch of") as git:
             refs = await self._refresh_from_github()
             if changes.commit == self.commit and await self._is_up_to_date(refs):
-                is_merge_wanted = self.merges_base and (self._is_repair or not self._joint_branch)
-                is_published = not changes.edited and not is_merge_wanted
-                if is_published or await self._commit_and_push(git, changes, message):
+                if not commit or await self._push(git, changes, commit):
                     return True
                 refs = await self._refresh_from_github()
             await self._rebase_finished_work(git, refs)
@@ -494,12 +550,11 @@ class Workspace:
             return False
         return await self._clone.is_ancestor(self._record.base, refs[ORIGIN_REF_PREFIX + self.base])
 
-    async def _commit_and_push(self, git: Git, changes: CheckedChanges, message: str) -> bool:
-        """Build the commit and push it. Return False if the branch changed or its pull request ended meanwhile."""
+    async def _push(self, git: Git, changes: CheckedChanges, commit: str) -> bool:
+        """Push ``commit``. Return False if the branch changed or its pull request ended meanwhile."""
         record = self._record
         if self.branch == record.remote.default_branch:
             raise GitFailed("it is the default branch")
-        commit = await self._build_commit(changes, self._rules.secrets.mask(message))
         record.sent = commit
         self._save_record(busy=record.busy)
         self._refuse_workflow_changes(changes, commit)
@@ -520,7 +575,13 @@ class Workspace:
         ):
             return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(
-            record, commit=commit, pushed=commit, start=commit, sent="", had_conflicts=False
+            record,
+            commit=commit,
+            pushed=commit,
+            start=commit,
+            sent="",
+            had_conflicts=False,
+            undone_edits=(),
         )
         self._save_record(busy=True)
         (await self._open_tree(git)).move_branch_to(commit)
@@ -528,12 +589,16 @@ class Workspace:
         self.joined_issues = await find_joined_issues(self._clone.git, self._record)
         return True
 
-    async def _build_commit(self, changes: CheckedChanges, message: str) -> str:
-        """Create the commit that publishes ``changes``, and return its id.
+    async def build_commit(self, changes: CheckedChanges, message: str) -> str:
+        """Create the commit that would publish ``changes``, and return its id, or "" if GitHub has them already.
 
         On a plan's branch, a clean merge of the base becomes a separate commit, so that the issue's commit
-        has only the issue's work.
+        has only the issue's work. Raises SigningFailed as well as Outage.
         """
+        is_merge_wanted = self.merges_base and (self._is_repair or not self._joint_branch)
+        if not (changes.edited or is_merge_wanted):
+            return ""
+        message = self._rules.secrets.mask(message)
         record = self._record
         parents = record.parents
         if self._joint_branch:
@@ -546,10 +611,8 @@ class Workspace:
         return await self._author.create_commit(changes.tree, parents, message)
 
     def _refuse_workflow_changes(self, changes: CheckedChanges, commit: str) -> None:
-        """Raise NeedsPerson if the work changes a workflow, which would run with the repository's secrets."""
-        if workflows := [
-            path for path in changes.unpublished if path.lower().startswith(".github/workflows/")
-        ]:
+        """Raise NeedsPerson if the work changes a workflow."""
+        if workflows := [*filter(is_workflow_file, changes.unpublished)]:
             target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
             command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
             raise NeedsPerson(
@@ -580,6 +643,8 @@ class Workspace:
             )
             await asyncio.to_thread(remove_tree, trash)
         await asyncio.to_thread(self._work_folder.remove)
+        # A runner that was killed during the tests has left their checkout.
+        await asyncio.to_thread(WorkFolder(self._clone, self.checkout_name).remove)
         if ref := await self._clone.archive_branch(self._record):
             self.set_aside_location = self.set_aside_location or f"{ref} of {self._clone.path}"
         remove_file(self._record_file)

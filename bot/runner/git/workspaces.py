@@ -69,3 +69,7 @@ class WorkspaceStore:
             folder = self._folder / str(remote.id)
             self._clones[remote.id] = BareClone(folder, self.git, self.pulls.token)
         return self._clones[remote.id]
+
+    def get_mirror(self, remote: RemoteRepository) -> BareClone:
+        """Return the second clone of ``remote``, which has only what GitHub has, and never pushes."""
+        return BareClone(self.get_clone(remote).folder / "mirror", self.git, self.pulls.token)

@@ -11,7 +11,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
+from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 
 MICROS_PER_DOLLAR = 1_000_000
 """The number of cost units in a dollar. Costs are whole millionths of a dollar."""
@@ -51,6 +51,15 @@ class Usage:
 
 
 @dataclass(frozen=True, slots=True)
+class SetUpFault:
+    """The set-up command that fails even without an agent's work."""
+
+    command: TextId
+    unreadable: TextId | None = None
+    """The name of the git dependency that the command had no access to, if that is the cause."""
+
+
+@dataclass(frozen=True, slots=True)
 class AgentAttempt:
     """One attempt of a runner's agent to solve an issue, or to repair its pull request."""
 
@@ -76,6 +85,7 @@ class AgentAttempt:
     """Whether ``cost`` is the agent's allowance, because the agent reported no cost."""
     broke_off: bool = False
     """Whether the agent did not finish the work that was pushed."""
+    set_up_fault: SetUpFault | None = None
 
 
 class InterventionReason(StrEnum):

@@ -29,7 +29,7 @@ class CheckFailureCause(Enum):
     BASE_PASSED = auto()
     """The check failed on the base branch too, and has passed there since on the same commit."""
     DEPENDENCY_UNMERGED = auto()
-    """The pull request was built on another one of its joint run, which CI cannot see yet."""
+    """The pull request was built on another one, which CI cannot see yet: it is unmerged, or not yet pinned."""
     DEPENDENCY_MERGED = auto()
     """The check began before a pull request that this one was built on was merged."""
 

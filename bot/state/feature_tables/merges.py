@@ -6,7 +6,7 @@ from bot.frozen import dataclass, replace
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId, PinKind, RepoId
 
 ALREADY_READY = Instant(1)
 """The ``ready_at`` of a pull request that was no draft when its merge was requested."""
@@ -39,6 +39,18 @@ class MergeStage(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class LibraryPin:
+    """The package through which a pull request's repository pins the library ``repo``."""
+
+    repo: RepoId
+    toolchain: str
+    package: str
+    kind: PinKind
+    release: str = ""
+    """The version to move the pin to, if the person who asked for the merge has named one."""
+
+
+@dataclass(frozen=True, slots=True)
 class PinnedPull:
     """A pull request in a request to merge, pinned to the commit and base branch that the requester could see."""
 
@@ -52,6 +64,8 @@ class PinnedPull:
     """When ecos marked the draft as ready for review. It is 0 until then, and ``ALREADY_READY`` for no draft."""
     is_for_side_branch: bool = False
     """Whether ``base`` is not the default branch, so that the merge finishes no work."""
+    pins: tuple[LibraryPin, ...] = ()
+    """The pins that the requester was told of. The request also covers one commit that moves only these."""
 
     @property
     def has_stopped(self) -> bool:

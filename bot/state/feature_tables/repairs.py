@@ -23,6 +23,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
     may_need_unmerged_work,
 )
+from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId
@@ -174,7 +175,9 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     The other failures wait for CI, for the base branch or for a dependency.
     """
     failed_ci_runs = [*list_failed_head_runs(pull, state)]
-    if failed_ci_runs and may_need_unmerged_work(pull, state):
+    if failed_ci_runs and (
+        may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.heads[pull], state)
+    ):
         return []
     repairable = []
     for run in failed_ci_runs:

@@ -53,8 +53,13 @@ def commit_files(folder: Path, files: dict[str, str]) -> str:
 async def publish_workspace(workspace, files=None):
     """Write ``files`` into the workspace, then collect and publish its changes until they are on the remote's tip."""
     write_files(workspace.path, files or {})
-    while not await workspace.publish(await workspace.collect_changes(), "Add it"):
+    while not await publish_changes(workspace, await workspace.collect_changes()):
         pass
+
+
+async def publish_changes(workspace, changes):
+    """Build the commit of ``changes`` and push it. Return whether the work is published."""
+    return await workspace.publish(changes, await workspace.build_commit(changes, "Add it"))
 
 
 @dataclass

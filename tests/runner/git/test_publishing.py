@@ -14,6 +14,7 @@ from bot.runner.pulls import PullRequest
 from tests.runner.git.origin import (
     FakeGitOrigin,
     commit_files,
+    publish_changes,
     publish_workspace,
     run_git_command,
     write_files,
@@ -86,7 +87,7 @@ async def test_work_that_changed_after_its_check_is_not_published(origin):
     stale = await work.collect_changes()
     origin.push("main", {"theirs.txt": "theirs"})
     await work.prepare()
-    assert not await work.publish(stale, "Add it")
+    assert not await publish_changes(work, stale)
     assert origin.branches() == ["main"]
 
 

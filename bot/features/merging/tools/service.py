@@ -3,6 +3,9 @@
 The terminal and the dashboard share this module. Its coroutines raise Outage.
 """
 
+from collections.abc import Sequence
+from dataclasses import replace
+
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
@@ -11,6 +14,7 @@ from bot.features.merging.arguments import (
     ListMerge,
     MergeList,
     MergeListRow,
+    NamedRelease,
     RequestMerge,
     ShownPull,
 )
@@ -21,8 +25,10 @@ from bot.features.merging.listing import (
     find_open_pulls,
     may_merge,
 )
+from bot.features.merging.named_releases import apply_named_releases
+from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.rules import list_cancellations
-from bot.features.merging.texts import PLAN_COMMAND, TEXTS, explain_omission
+from bot.features.merging.texts import PLAN_COMMAND, TEXTS, describe_stage, explain_omission
 from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -66,7 +72,9 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     if not arguments.only_request:
         listing = await fetch_merge_listing(item, audience, caller.ports.github.send)
     command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
-    return describe_merge(item, listing, audience, Language.ENGLISH, command)
+    return describe_merge(
+        item, listing, audience, Language.ENGLISH, command=command, releases=arguments.releases
+    )
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
@@ -87,7 +95,9 @@ def describe_merge(
     listing: MergeListing,
     audience: Audience,
     language: Language,
+    *,
     command: str = PLAN_COMMAND,
+    releases: Sequence[NamedRelease] = (),
 ) -> MergeList:
     """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
 
@@ -119,11 +129,17 @@ def describe_merge(
         for caveat in listing.caveats
         if audience.can_see_item(caveat.item)
     ]
+    to_merge = [
+        replace(
+            _make_row(pinned, audience), pins=str(announce_pins(pinned.pins, audience, language))
+        )
+        for pinned in apply_named_releases(listing.pin_pulls(state), releases, state)
+    ]
     return MergeList(
         item=str(get_issue_ref(state, item)),
         is_on=state.policy.merge,
         is_laptop=bool(state.app and state.app.as_user),
-        pulls=tuple(_make_row(pinned, audience) for pinned in listing.pin_pulls()),
+        pulls=tuple(to_merge),
         left_out=tuple(left_out),
         request=tuple(requested),
         is_running=bool(request and request.waiting_pulls) or is_merge_under_way(item, state),
@@ -150,7 +166,7 @@ async def request_merge(
     listing = await fetch_merge_listing(item, audience, send)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
-        for pinned in listing.pin_pulls()
+        for pinned in apply_named_releases(listing.pin_pulls(state), arguments.releases, state)
     }
     if changed := [shown.item for shown in arguments.pulls if shown not in current]:
         raise ListOutdated(changed)
@@ -208,4 +224,4 @@ def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, c
                 repository = state.repositories[pinned.pull.repo].snapshot.name
                 address = Markdown(f"{audience.pages}/{repository}/{run.page_path}")
                 return str(say.press_rerun(address=address))
-    return str(say.stage(stage=pinned.stage.value, command=command))
+    return str(describe_stage(pinned, audience, language, command))

@@ -14,20 +14,20 @@ from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Context
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.runs import arguments as types
-from bot.features.runs import rules
+from bot.features.runs import pin_arguments, rules
 from bot.features.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.joint_rules import find_closed_pull
 from bot.features.runs.limits import build_budget
-from bot.features.runs.service import listing, requesting
+from bot.features.runs.service import listing, pins, requesting
 from bot.features.runs.service.merge_hold import (
     WAITS_TO_MERGE_MESSAGE,
     would_push_to_held_pull,
 )
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.runs.service.reports import Report, ReportStore
-from bot.features.runs.service.siblings import list_siblings
+from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.runs.service.starting import AttemptStarter, build_question_texts
 from bot.features.runs.service.units import (
     compute_remaining,
@@ -49,6 +49,7 @@ from bot.state.feature_tables.attempts import (
     AttemptBooking,
     InterventionReason,
     ProfilePause,
+    SetUpFault,
     find_attempt,
     find_booking,
     find_intervention_reason,
@@ -183,6 +184,25 @@ class RunService:
             await _build_agent_caller_for_dry_run(caller, params.profile), params
         )
 
+    async def list_private_dependencies(
+        self, caller: Caller, params: pin_arguments.ListPrivateDependencies
+    ) -> tuple[pin_arguments.PrivateDependency, ...]:
+        return await list_private_dependencies(
+            await _build_agent_caller(caller, params.profile), params
+        )
+
+    async def list_pin_jobs(
+        self, caller: Caller, params: pin_arguments.ListPinJobs
+    ) -> tuple[pin_arguments.PinJob, ...]:
+        if caller.grant == OPERATOR_GRANT and not params.profile:
+            return tuple(pins.list_pin_jobs(caller, ""))
+        caller = await _build_agent_caller(caller, params.profile)
+        return tuple(pins.list_pin_jobs(caller, caller.holder.agent))
+
+    async def record_pin_report(self, caller: Caller, params: pin_arguments.ReportPins) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        return await pins.record_pin_report(self._calls, caller, params)
+
     async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
         """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it
         must stop.
@@ -305,7 +325,9 @@ class RunService:
             pull=IssueId(item.repo, params.pull_request) if params.pull_request else None,
             broke_off=params.broke_off,
             given_back=_find_attempts_by_token(caller, params.give_back),
+            result=pins.build_commit_result(params.passed, caller) if params.passed else None,
         )
+        call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
         self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
         ended = rules.build_attempt_ended(call, booking)
@@ -315,6 +337,7 @@ class RunService:
             replace(call, need=need, question=texts[0].id if texts else None),
             *texts,
             *delivered_texts,
+            *fault_texts,
         )
         assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):
@@ -323,6 +346,19 @@ class RunService:
         is_in_review = ending is AgentAttemptEnding.PULL_REQUEST
         message = "It is in review." if is_in_review else "It is given back."
         return types.EndResult(message, assumed_dollars=assumed_dollars)
+
+    def _add_set_up_fault(
+        self, call: EndCalled, failed: pin_arguments.FailedCommand | None
+    ) -> tuple[EndCalled, list[Text]]:
+        """Return ``call`` extended by the set-up command that failed, and the texts that must be stored with it."""
+        if failed is None:
+            return call, []
+        command = self._calls.build_text(failed.command, call.item)
+        if not failed.unreadable:
+            return replace(call, set_up_fault=SetUpFault(command.id)), [command]
+        unreadable = self._calls.build_text(failed.unreadable, call.item)
+        fault = SetUpFault(command.id, unreadable.id)
+        return replace(call, set_up_fault=fault), [command, unreadable]
 
     def _add_delivery(
         self,

@@ -1,19 +1,26 @@
-"""Implements ``runs.siblings``: lists the repositories whose files a runner puts beside a workspace, with branches."""
+"""Lists the other repositories whose code a runner may give to a workspace: siblings, and private dependencies."""
 
 from collections.abc import Callable, Iterable
 
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
+from bot.features.runs.pin_arguments import (
+    MAX_PULLS_PER_SIBLING,
+    ListPrivateDependencies,
+    PrivateDependency,
+)
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
+    has_state,
     list_needed_pulls,
     list_pull_members,
 )
 from bot.state.model import State
 from bot.state.visibility import may_show_code
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId, ItemState, RepoId, RepoName, Visibility
 from bot.work.graph import find_reachable
 
 
@@ -24,22 +31,23 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
     UserMistake.
     """
     state = caller.state
-    own_repo = await caller.access.resolve_repository(caller.grant, params.repository)
-    if own_repo not in caller.works:
-        raise UserMistake(f"{caller.holder} may not work in {params.repository}")
+    own_repo = await _resolve_own_repository(caller, params.repository)
     issues = _list_workspace_issues(own_repo, params, state)
     branches: dict[RepoId, str] = {}
+    needed_pulls = set[IssueId]()
     for pull in _list_basis_pulls(issues, state):
         members = list_pull_members(pull, state)
         issues += members
         pull_snapshot = state.items.get(pull)  # With polling, it may be too new to be known.
         if members and (pull_snapshot is None or pull_snapshot.is_open_pull):
             branches[pull.repo] = next(iter(members.values())).branch
+            needed_pulls.add(pull)
     work = caller.build_work_model()
     needed_issues = _list_reachable_items(
         issues,
         lambda issue: (dependency.item for dependency in work.find_direct_dependencies(issue)),
     )
+    needed_pulls.update(_list_merged_pulls(needed_issues, state))
     repos_by_name = {name: await _find_repository(caller, name) for name in params.named}
     for repo in sorted({issue.repo for issue in needed_issues} & caller.sees):
         if repo in state.repositories and repo not in repos_by_name.values():
@@ -51,10 +59,45 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
             withheld.append(name)
         elif sibling_repo != own_repo:
             full_name = str(state.repositories[sibling_repo].snapshot.name)
+            numbers = sorted(pull.number for pull in needed_pulls if pull.repo == sibling_repo)
             allowed[sibling_repo] = types.SiblingRepository(
-                full_name, sibling_repo, branches.get(sibling_repo, "")
+                repository=full_name,
+                id=sibling_repo,
+                branch=branches.get(sibling_repo, ""),
+                pull_requests=tuple(numbers[-MAX_PULLS_PER_SIBLING:]),
             )
     return types.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
+
+
+async def list_private_dependencies(
+    caller: Caller, params: ListPrivateDependencies
+) -> tuple[PrivateDependency, ...]:
+    """Return the named repositories that need a token, and whose code may go to a workspace. Raises UserMistake."""
+    state = caller.state
+    own_repo = await _resolve_own_repository(caller, params.repository)
+    allowed = []
+    for named in params.named:
+        owner, _, name = named.casefold().partition("/")
+        repo = state.names.get(RepoName(owner, name)) or state.former.get(RepoName(owner, name))
+        if repo is None or repo not in caller.sees or not may_show_code(state, repo, own_repo):
+            continue
+        snapshot = state.repositories[repo].snapshot
+        if snapshot.visibility is not Visibility.PUBLIC and repo != own_repo:
+            allowed.append(PrivateDependency(named, str(snapshot.name), repo))
+    return tuple(allowed)
+
+
+async def _resolve_own_repository(caller: Caller, name: str) -> RepoId:
+    repo = await caller.access.resolve_repository(caller.grant, name)
+    if repo not in caller.works:
+        raise UserMistake(f"{caller.holder} may not work in {name}")
+    return repo
+
+
+def _list_merged_pulls(items: Iterable[IssueId], state: State) -> list[IssueId]:
+    """List the merged pull requests that are among ``items``, or that close one of them."""
+    candidates = (pull for item in items for pull in (item, *find_closing_items(item, state)))
+    return [pull for pull in candidates if has_state(pull, ItemState.MERGED, state)]
 
 
 def _list_workspace_issues(

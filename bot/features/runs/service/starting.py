@@ -621,6 +621,7 @@ def _add_attempt_to_job(
         job,
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         takes_delivery=True,
+        takes_results=True,
         attempt=attempt.number,
         turn=run.total.turns + 1 if booking.turn else 0,
         token=booking.token,

@@ -1,13 +1,14 @@
 """Asks the bot which other repositories (siblings) may be placed beside a workspace, and fetches them."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import SIBLINGS
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pulls import UnreadableRepository
+from bot.runner.pulls import RemoteRepository, UnreadableRepository
 from bot.vocabulary import RepoName
 
 _WITHHELD_REASON = (
@@ -20,25 +21,40 @@ class SiblingsUnavailable(Outage):
     """Raised when the sibling repositories cannot be fetched. That is no fault of the agent's work."""
 
 
+@dataclass(frozen=True, slots=True)
+class Sibling(Copy):
+    """The copy of a repository that the work may read."""
+
+    repository: str
+    remote: RemoteRepository
+    is_unmerged: bool
+    """Whether ``commit`` is on a plan's branch, and not on the default branch."""
+    pull_numbers: tuple[int, ...]
+    """The repository's pull requests that the work builds on."""
+
+
 class SiblingFetcher:
     """Fetches the sibling repositories for the work in one repository.
 
-    It tells the user once why a sibling is left out, and never tells the agent. With ``for_base``, the
-    siblings are for testing a base branch: their default branches are fetched, and no notice is repeated.
+    It tells the user once why a sibling is left out, and never tells the agent. With ``is_quiet``, it
+    tells nobody.
     """
 
-    def __init__(self, parts: RunnerParts, repository: str, *, for_base: bool = False) -> None:
-        self._for_base = for_base
+    def __init__(self, parts: RunnerParts, repository: str, *, is_quiet: bool = False) -> None:
+        self._is_quiet = is_quiet
         self._parts = parts
         self._repository = repository
         self._reported_notices: set[str] = set()
 
-    async def fetch(self, issues: Sequence[int]) -> list[Copy]:
-        """Fetch the siblings that the work on ``issues`` needs. Raises SiblingsUnavailable."""
+    async def fetch(self, issues: Sequence[int], *, only_merged: bool = False) -> list[Sibling]:
+        """Fetch the siblings that the work on ``issues`` needs. Raises SiblingsUnavailable.
+
+        With ``only_merged``, each has the files of its default branch.
+        """
         copies = []
         try:
             for sibling in await self._select_siblings(issues):
-                copy = await self._fetch_copy(sibling, "" if self._for_base else sibling.branch)
+                copy = await self._fetch_copy(sibling, "" if only_merged else sibling.branch)
                 if copy:
                     copies.append(copy)
         except (Outage, OSError) as error:
@@ -61,17 +77,12 @@ class SiblingFetcher:
         """Ask the bot which siblings are allowed and which are withheld for the work on ``issues``."""
         profile = self._parts.profile
         configured_siblings = profile.get_siblings(self._repository)
-        try:
-            return await self._parts.bot.call_with_retry(
-                SIBLINGS,
-                runs.ListSiblings(
-                    profile.name, self._repository, tuple(issues), configured_siblings
-                ),
-            )
-        except (Misconfigured, UserMistake) as refusal:
-            if "has no method" in str(refusal):  # an older bot
-                return runs.SiblingRepositories()
-            raise Outage(str(refusal)) from None
+        request = runs.ListSiblings(
+            profile.name, self._repository, tuple(issues), configured_siblings
+        )
+        return (
+            await self._parts.bot.call_if_offered(SIBLINGS, request) or runs.SiblingRepositories()
+        )
 
     async def _select_siblings(self, issues: Sequence[int]) -> list[runs.SiblingRepository]:
         """Return the allowed siblings that have a usable and unique folder name, and report the others."""
@@ -92,7 +103,7 @@ class SiblingFetcher:
                 by_name[name.casefold()] = sibling
         return list(by_name.values())
 
-    async def _fetch_copy(self, sibling: runs.SiblingRepository, branch: str) -> Copy | None:
+    async def _fetch_copy(self, sibling: runs.SiblingRepository, branch: str) -> Sibling | None:
         name = RepoName(*sibling.repository.split("/"))
         try:
             remote = await self._parts.pulls.fetch_repository(name)
@@ -104,7 +115,17 @@ class SiblingFetcher:
             return None
         clone = self._parts.workspaces.get_clone(remote)
         commit = await clone.fetch_tip(remote, branch)
-        return Copy(name.name, clone, commit) if commit else None
+        if not commit:
+            return None
+        return Sibling(
+            name=name.name,
+            clone=clone,
+            commit=commit,
+            repository=sibling.repository,
+            remote=remote,
+            is_unmerged=bool(branch),
+            pull_numbers=sibling.pull_requests,
+        )
 
     def _report_left_out(self, repository: str, reason: str) -> None:
         self._report_notice_once(
@@ -112,6 +133,6 @@ class SiblingFetcher:
         )
 
     def _report_notice_once(self, detail: str) -> None:
-        if detail not in self._reported_notices and not self._for_base:
+        if detail not in self._reported_notices and not self._is_quiet:
             self._reported_notices.add(detail)
             self._parts.report(RunnerEvent(event="notice", detail=detail))

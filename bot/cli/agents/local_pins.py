@@ -1,0 +1,56 @@
+"""Does the pin jobs of this machine's runners for ``ecos merge`` and ``ecos up``, which need no agent for that."""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+
+from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_parts import open_runner_parts
+from bot.errors import Misconfigured, Outage
+from bot.features.runs.pin_arguments import PinJob
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.folder import Folder
+from bot.runner.parts import RunnerEvent
+from bot.runner.pins.watcher import PinWatcher
+
+
+class LocalPinJobs:
+    """Tries pin jobs with the profile that tested the pull request, if its runner has run on this machine.
+
+    ``tell`` prints a sentence for the user.
+    """
+
+    def __init__(self, environment: Mapping[str, str], tell: Callable[[str], None]) -> None:
+        self._environment = environment
+        self._tell = tell
+        self._watcher = PinWatcher()
+        self._reported_problems = set[str]()
+
+    async def try_due(self, jobs: Sequence[PinJob]) -> None:
+        for job in self._watcher.select_due(jobs):
+            try:
+                await self._try_job(job)
+            except (Misconfigured, Outage) as error:
+                problem = (
+                    f"The pins of {job.pull_request} wait for a runner of {job.profile}: {error}"
+                )
+                if problem not in self._reported_problems:
+                    self._reported_problems.add(problem)
+                    self._tell(problem)
+
+    async def _try_job(self, job: PinJob) -> None:
+        folder = locate_runner_folder(self._environment, None)
+        profile = self._load_profile(job, folder)
+        async with open_runner_parts(self._environment, profile, folder.create()) as parts:
+            await self._watcher.try_job(replace(parts, report=self._report), job)
+
+    def _load_profile(self, job: PinJob, folder: Folder) -> AgentLaunchProfile:
+        """Load the profile from the file that its runner read. Another of that name may lack the user's wrapper."""
+        source = folder.read_profile_source(job.profile)
+        if source is None:
+            raise Misconfigured(
+                f"none has run in {folder.root}. Start `ecos run --agent {job.profile}` as you did before"
+            )
+        return load_profile(job.profile, source.path, self._environment)
+
+    def _report(self, event: RunnerEvent) -> None:
+        self._tell(event.detail)

@@ -1,0 +1,50 @@
+"""Opens what a runner works with, for each command that does a runner's work."""
+
+from collections.abc import AsyncIterator, Mapping
+from contextlib import aclosing, asynccontextmanager
+from functools import partial
+
+import click
+
+from bot.cli.agents.run_screen import print_event
+from bot.cli.client import remote
+from bot.cli.terminal import Terminal
+from bot.config.messaging import read_remote_settings
+from bot.config.settings import read_settings
+from bot.config.user_token import build_user_auth, refuse_token_redirect
+from bot.config.variables import read_variables_with_defaults
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.connection import BotConnection
+from bot.runner.folder import Folder
+from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.github import RunnerGitHub
+from bot.runner.parts import RunnerParts
+from bot.runner.pulls import PullRequestClient
+
+
+@asynccontextmanager
+async def open_runner_parts(
+    environment: Mapping[str, str], profile: AgentLaunchProfile, folder: Folder
+) -> AsyncIterator[RunnerParts]:
+    """Yield what a runner works with: the connections to the bot and to GitHub, its folder and its workspaces.
+
+    Raises Outage if no bot runs, and Misconfigured if there is no token for GitHub.
+    """
+    terminal: Terminal = click.get_current_context().obj
+    deadline = read_remote_settings(read_variables_with_defaults(environment)).deadline
+    bot = BotConnection(partial(remote.resolve_address, environment), deadline)
+    settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
+    refuse_token_redirect(settings, terminal.environment)
+    auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
+    api = settings.github_api_url
+    async with aclosing(bot), RunnerGitHub(api, auth) as github:
+        pulls = PullRequestClient(github, api, lambda: auth.token.value)
+        yield RunnerParts(
+            profile=profile,
+            bot=bot,
+            folder=folder,
+            pulls=pulls,
+            workspaces=WorkspaceStore(folder.work_folder, pulls, terminal.environment),
+            environment=terminal.environment,
+            report=partial(print_event, terminal.redaction),
+        )

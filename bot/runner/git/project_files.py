@@ -1,0 +1,31 @@
+"""Reads the files of a commit that the table of toolchains knows."""
+
+from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents
+from bot.runner.git.program import Git, split_nul_separated
+from bot.toolchains.encoding import decode_manifest
+from bot.toolchains.table import is_manifest
+from bot.toolchains.toolchain import ProjectFiles
+
+MAX_MANIFESTS = 500
+"""The largest number of manifests that are read of one commit. Those nearest to the root come first."""
+
+
+async def read_project_files(git: Git, commit: str) -> ProjectFiles:
+    """Read the names in the root of ``commit``, its manifests and lock files, and its submodules. Raises Outage."""
+    names = set()
+    manifest_ids = {}
+    submodules = {}
+    for entry in split_nul_separated(await git("ls-tree", "-r", "-z", commit)):
+        header, _, path = entry.partition("\t")
+        mode, _, object_id = header.split(" ")
+        names.add(path.partition("/")[0])
+        if mode == SUBMODULE_MODE:
+            submodules[path] = object_id
+        elif mode.startswith("100") and is_manifest(path):
+            manifest_ids[path] = object_id
+    paths = sorted(manifest_ids, key=lambda path: path.count("/"))[:MAX_MANIFESTS]
+    contents = (
+        await read_blob_contents(git, {manifest_ids[path] for path in paths}) if paths else {}
+    )
+    texts = {path: decode_manifest(path, contents[manifest_ids[path]]) for path in paths}
+    return ProjectFiles(names, texts, submodules)

@@ -1,0 +1,110 @@
+"""Fetches the private repositories that a project depends on, so that its set-up needs no token."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from bot.features.runs.operations import PRIVATE_DEPENDENCIES
+from bot.features.runs.pin_arguments import (
+    MAX_NAMED_DEPENDENCIES,
+    ListPrivateDependencies,
+    PrivateDependency,
+)
+from bot.runner.git.project_files import read_project_files
+from bot.runner.git.served import ServedCopy, locate_served_copy
+from bot.runner.libraries.addresses import GitHost
+from bot.runner.parts import RunnerParts
+from bot.runner.pulls import RemoteRepository, UnreadableRepository
+from bot.toolchains.table import TOOLCHAINS
+from bot.toolchains.toolchain import ProjectFiles
+from bot.vocabulary import RepoName
+
+
+@dataclass(frozen=True, slots=True)
+class GitDependencies:
+    """The repositories on GitHub that a project names, and the copies of the private ones that it may use."""
+
+    host: GitHost
+    named: frozenset[str] = frozenset()
+    served: Mapping[str, ServedCopy] = field(default_factory=dict)
+    """The copy for each name that has one."""
+
+    def list_git_settings(self, tree: Path) -> tuple[tuple[str, str], ...]:
+        """List the settings with which git finds the dependencies from the working tree ``tree``."""
+        if not self.named:
+            return ()
+        addresses = {
+            name: locate_served_copy(tree, copy).with_suffix("").as_uri()
+            for name, copy in self.served.items()
+        }
+        return tuple(self.host.build_redirections(addresses, self.named))
+
+    def build_variables(self) -> dict[str, str]:
+        """Return the variables that make each toolchain fetch the served repositories with the program git."""
+        addresses = [f"{self.host.netloc}/{name}" for name in sorted(self.served)]
+        variables: dict[str, str] = {}
+        for toolchain in TOOLCHAINS if addresses else ():
+            variables |= toolchain.build_git_variables(addresses)
+        return variables
+
+
+async def fetch_git_dependencies(
+    parts: RunnerParts,
+    repository: str,
+    projects: Iterable[tuple[RemoteRepository, ProjectFiles]],
+) -> GitDependencies:
+    """Fetch the private repositories that ``projects`` name, and those that these name in turn. Raises Outage.
+
+    The first project is ``repository`` itself. The bot says whose code its readers may see.
+    """
+    pending = list(projects)
+    host = GitHost.of(pending[0][0].clone_url)
+    named = set[str]()
+    served = {}
+    while pending:
+        remote, files = pending.pop()
+        new_names = host.list_named_repositories(files, remote.clone_url) - named
+        named |= new_names
+        for dependency in await _ask_for_private(parts, repository, sorted(new_names)):
+            if fetched := await _fetch_dependency(parts, dependency):
+                served[dependency.named] = fetched.copy
+                pending.append((fetched.remote, fetched.files))
+    return GitDependencies(host, frozenset(named), served)
+
+
+async def _ask_for_private(
+    parts: RunnerParts, repository: str, names: list[str]
+) -> list[PrivateDependency]:
+    allowed: list[PrivateDependency] = []
+    for start in range(0, len(names), MAX_NAMED_DEPENDENCIES):
+        batch = tuple(names[start : start + MAX_NAMED_DEPENDENCIES])
+        request = ListPrivateDependencies(parts.profile.name, repository, batch)
+        answer = await parts.bot.call_if_offered(PRIVATE_DEPENDENCIES, request)
+        allowed += answer or ()
+    return allowed
+
+
+@dataclass(frozen=True, slots=True)
+class _FetchedDependency:
+    remote: RemoteRepository
+    copy: ServedCopy
+    files: ProjectFiles
+    """The manifests of its default branch."""
+
+
+async def _fetch_dependency(
+    parts: RunnerParts, dependency: PrivateDependency
+) -> _FetchedDependency | None:
+    """Bring the mirror of ``dependency`` up to date. Return ``None`` if the runner's token cannot read it."""
+    try:
+        remote = await parts.pulls.fetch_repository(RepoName(*dependency.repository.split("/")))
+    except UnreadableRepository:
+        return None
+    if remote.id != dependency.id:  # Another repository has that name now.
+        return None
+    mirror = parts.workspaces.get_mirror(remote)
+    refs = await mirror.fetch_everything(remote)
+    tip = refs.get(f"refs/heads/{remote.default_branch}")
+    files = await read_project_files(mirror.git, tip) if tip else ProjectFiles()
+    copy = ServedCopy(remote.id, mirror.path / "objects", refs, remote.default_branch)
+    return _FetchedDependency(remote, copy, files)

@@ -1,0 +1,113 @@
+"""Gathers all that one commit gets from other repositories, for a workspace and for a fresh checkout alike."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from bot.errors import Outage
+from bot.features.runs.pin_arguments import PassedTests, PinnedPackage, SiblingCommit
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.git.project_files import read_project_files
+from bot.runner.git.served import ServedCopy
+from bot.runner.libraries.addresses import find_unreadable_dependency
+from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies
+from bot.runner.libraries.siblings import Sibling, SiblingsUnavailable
+from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, plan_link
+from bot.runner.parts import RunnerParts
+from bot.runner.prompt_siblings import SiblingNote
+from bot.runner.pulls import RemoteRepository
+from bot.toolchains.toolchain import ProjectFiles
+
+
+@dataclass(frozen=True, slots=True)
+class Surroundings:
+    """The siblings, stand-ins and git dependencies of one commit."""
+
+    files: ProjectFiles
+    siblings: Sequence[Sibling]
+    stand_ins: Sequence[PinnedSibling]
+    dependencies: GitDependencies
+
+    @property
+    def served_copies(self) -> list[ServedCopy]:
+        return [*{copy.id: copy for copy in self.dependencies.served.values()}.values()]
+
+    def add_to_job(self, job: LaunchJob) -> LaunchJob:
+        """Return ``job`` with the commands, variables and readable folders that these surroundings need."""
+        link = plan_link(job.profile, job.repository, job.workspace, self.files, self.stand_ins)
+        files_outside = (
+            job.workspace.parent / path.removeprefix("../")
+            for path in link.files
+            if path.startswith("../")
+        )
+        return replace(
+            job,
+            link=replace(link, variables={**self.dependencies.build_variables(), **link.variables}),
+            git_settings=self.dependencies.list_git_settings(job.workspace),
+            borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
+        )
+
+    def find_unreadable_dependency(self, output: str) -> str:
+        """Return the git dependency that a set-up with this ``output`` had no access to, if that is why it failed."""
+        not_served = self.dependencies.named - self.dependencies.served.keys()
+        return find_unreadable_dependency(output, not_served)
+
+    def describe_pass(
+        self, commit: str, base: str, *, only_in_workspace: bool = False
+    ) -> PassedTests:
+        """Return the result of tests that have passed in these surroundings, as the bot stores it."""
+        return PassedTests(
+            commit=commit,
+            base=base,
+            siblings=self.list_sibling_commits(),
+            only_in_workspace=only_in_workspace,
+        )
+
+    def list_sibling_commits(self) -> tuple[SiblingCommit, ...]:
+        packages = {
+            row.sibling.name: PinnedPackage(row.pin.toolchain, row.pin.package, row.pin.kind)
+            for row in self.stand_ins
+        }
+        return tuple(
+            SiblingCommit(
+                id=sibling.remote.id,
+                commit=sibling.commit,
+                stands_in_for=packages.get(sibling.name),
+                pull_requests=sibling.pull_numbers,
+            )
+            for sibling in self.siblings
+        )
+
+    def describe_for_agent(self) -> list[SiblingNote]:
+        packages = {row.sibling.name: row.pin.package for row in self.stand_ins}
+        return [
+            SiblingNote(
+                name=sibling.name,
+                commit=sibling.commit,
+                is_unmerged=sibling.is_unmerged,
+                package=packages.get(sibling.name, ""),
+            )
+            for sibling in self.siblings
+        ]
+
+
+async def gather_surroundings(
+    parts: RunnerParts,
+    repository: str,
+    remote: RemoteRepository,
+    commit: str,
+    siblings: Sequence[Sibling],
+    *,
+    with_stand_ins: bool = True,
+) -> Surroundings:
+    """Gather the surroundings of ``commit``, which the runner's clone has. Raises SiblingsUnavailable."""
+    try:
+        files = await read_project_files(parts.workspaces.get_clone(remote).git, commit)
+        candidates = siblings if with_stand_ins else ()
+        stand_ins = await find_pinned_siblings(parts, repository, files, candidates)
+        libraries = ((row.sibling.remote, row.library.files) for row in stand_ins)
+        dependencies = await fetch_git_dependencies(
+            parts, repository, [(remote, files), *libraries]
+        )
+    except (Outage, OSError) as error:
+        raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
+    return Surroundings(files, siblings, stand_ins, dependencies)

@@ -1,0 +1,327 @@
+"""Makes one pull request pass without its stand-ins, or tells the bot what that waits for."""
+
+from dataclasses import dataclass, field, replace
+from typing import Literal
+
+from bot.features.runs.operations import REPORT_PINS
+from bot.features.runs.pin_arguments import (
+    MAX_COMMAND_CHARS,
+    PassedTests,
+    PinJob,
+    PinTarget,
+    ReportPins,
+)
+from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.log import add_to_log
+from bot.runner.blame.base import run_checks_on_base
+from bot.runner.commit_tests import CommandFailure, CommitTester
+from bot.runner.description import render_pin_subject
+from bot.runner.git.author import SigningFailed, UserCommitMaker
+from bot.runner.git.branches import check_branch_name
+from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.project_files import read_project_files
+from bot.runner.git.record import WorkspaceRecord
+from bot.runner.libraries.history import LibraryHistory
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher
+from bot.runner.libraries.stand_ins import find_pin_for_profile
+from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.pins.moving import MergedLibrary, PinCommandFailed, PinMover
+from bot.system.terminal import shell_join
+from bot.toolchains.table import find_pin, is_install_command
+from bot.vocabulary import IssueRef, PinKind, PinStage, RepoName
+
+
+@dataclass(slots=True)
+class FailedTries:
+    """The tests that have failed for one head commit. They are not run again while a job waits."""
+
+    head: str = ""
+    fails_unchanged: bool = False
+    targets: set[tuple[str, ...]] = field(default_factory=set)
+    """The combinations of targets with which the tests have failed."""
+
+
+async def run_pin_job(parts: RunnerParts, job: PinJob, tries: FailedTries) -> None:
+    """Do ``job`` once, unless its pull request no longer needs it. Raises Outage and OSError."""
+    head = await _fetch_head(parts, job)
+    if head is None or head.commit in job.finished_commits:
+        return
+    if tries.head != head.commit:
+        tries.head = head.commit
+        tries.fails_unchanged = job.stage is PinStage.RELEASE and job.head == head.commit
+        tries.targets.clear()
+    await _PinJobRun(parts, job, head, tries).run()
+
+
+async def _fetch_head(parts: RunnerParts, job: PinJob) -> CheckoutTarget | None:
+    """Fetch the newest commit of the pull request. Return ``None`` if the runner must not push to its branch."""
+    pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
+    remote = await parts.pulls.fetch_repository(pull.repo)
+    branches = await parts.pulls.find_open_branches(pull, remote)
+    if branches is None or branches.head == remote.default_branch:
+        return None
+    check_branch_name(branches.head, pull)
+    check_branch_name(branches.base, pull)
+    clone = parts.workspaces.get_clone(remote)
+    clone.make_folder()
+    refs = await clone.fetch(remote, branches.head, branches.base)
+    if (commit := refs.get(ORIGIN_REF_PREFIX + branches.head)) is None:
+        return None
+    base_commit = await clone.git("merge-base", commit, refs[ORIGIN_REF_PREFIX + branches.base])
+    base = BaseCommit(job.repository, remote, branches.base, base_commit.strip(), job.issues)
+    return CheckoutTarget(f"{job.number}t", branches.head, commit, base)
+
+
+class _PinJobRun:
+    """One try of a pin job on the commit ``head``."""
+
+    def __init__(
+        self, parts: RunnerParts, job: PinJob, head: CheckoutTarget, tries: FailedTries
+    ) -> None:
+        self._parts = parts
+        self._job = job
+        self._head = head
+        self._tries = tries
+        self._clone = parts.workspaces.get_clone(head.base.remote)
+        files = parts.folder.get_issue_files(job.pull_request)
+        self._tester = CommitTester(parts, files, files.log)
+        self._all_siblings: list[Sibling] = []
+
+    async def run(self) -> None:
+        try:
+            await self._pass_or_move_pins()
+        except PinCommandFailed as failure:
+            await self._report_obstacle("fault", command=failure.command)
+        except CannotStart as error:
+            add_to_log(self._tester.log, str(error))
+            await self._report_obstacle("fault", command=error.program or self._parts.profile.name)
+        except SigningFailed as error:
+            add_to_log(self._tester.log, str(error))
+            await self._report_obstacle("fault", command="git commit -S")
+
+    async def _pass_or_move_pins(self) -> None:
+        job = self._job
+        fetcher = SiblingFetcher(self._parts, job.repository, is_quiet=True)
+        self._all_siblings = await fetcher.fetch(job.issues)
+        libraries = await self._fetch_libraries()
+        if not (self._tries.fails_unchanged or await self._pins_unmerged_commit(libraries)):
+            if passed := await self._test(self._head.commit):
+                await self._report_pass(passed)
+                return
+            if not await self._passes_with_stand_ins():
+                await self._report_obstacle("fails")
+                return
+            self._tries.fails_unchanged = True
+        outdated = [row for row in libraries if await row.is_pin_outdated(row.pin)]
+        if not outdated and (accepted := await self._accept_untestable(self._head.commit)):
+            await self._report_pass(accepted)
+            return
+        self._require_pin_commands(outdated)
+        candidates = [(library, await library.list_targets()) for library in outdated]
+        if await self._try_targets([pair for pair in candidates if pair[1]]):
+            return
+        unreleased = tuple(library.id for library, targets in candidates if not targets)
+        await self._report_obstacle("release" if unreleased else "fails", unreleased=unreleased)
+
+    @property
+    def _siblings(self) -> list[Sibling]:
+        """The siblings that stay beside the checkout: not those that stood in, unless the profile names them."""
+        stood_in = {library.id for library in self._job.libraries}
+        named = {name.casefold() for name in self._parts.profile.get_siblings(self._job.repository)}
+        return [
+            sibling
+            for sibling in self._all_siblings
+            if sibling.remote.id not in stood_in or sibling.repository.casefold() in named
+        ]
+
+    async def _fetch_libraries(self) -> list[MergedLibrary]:
+        """Fetch the libraries that the head pins. One that pins another comes first, since it brings that along."""
+        parts = self._parts
+        files = await read_project_files(self._clone.git, self._head.commit)
+        libraries = []
+        for row in self._job.libraries:
+            remote = await parts.pulls.fetch_repository(RepoName(*row.repository.split("/")))
+            history = await LibraryHistory.fetch(parts, row.repository, remote, row.pull_requests)
+            library = await history.read_library()
+            if pin := find_pin_for_profile(parts.profile, self._job.repository, files, library):
+                libraries.append(MergedLibrary(row.id, history, library, pin, row.release))
+
+        def count_pinned_others(merged: MergedLibrary) -> int:
+            others = (other.library for other in libraries if other is not merged)
+            return sum(find_pin(merged.library.files, other) is not None for other in others)
+
+        return sorted(libraries, key=count_pinned_others, reverse=True)
+
+    async def _pins_unmerged_commit(self, libraries: list[MergedLibrary]) -> bool:
+        """Return whether the pull request has moved a pin to a commit that the library's default branch lacks.
+
+        Its tests may pass, but only as long as GitHub keeps that commit.
+        """
+        base_files = await read_project_files(self._clone.git, self._head.base.commit)
+        for row in libraries:
+            if row.pin.kind is not PinKind.COMMIT or not (
+                row.pin.current and row.history.merged_commit
+            ):
+                continue
+            is_new = row.pin != find_pin(base_files, row.library)
+            if is_new and not await row.history.is_on_default_branch(row.pin.current):
+                return True
+        return False
+
+    async def _gather_without_stand_ins(self, commit: str) -> Surroundings:
+        base = self._head.base
+        return await gather_surroundings(
+            self._parts, base.repository, base.remote, commit, self._siblings, with_stand_ins=False
+        )
+
+    async def _test(self, commit: str) -> PassedTests | None:
+        """Test ``commit`` without stand-ins, and return ``None`` if it fails. Raises PinCommandFailed."""
+        surroundings = await self._gather_without_stand_ins(commit)
+        target = replace(self._head, commit=commit)
+        failure = await self._tester.test_unless_passed(target, surroundings)
+        if failure is None:
+            return surroundings.describe_pass(commit, self._head.base.commit)
+        _raise_if_install_failed(failure)
+        return None
+
+    async def _passes_with_stand_ins(self) -> bool:
+        """Return whether the old pins are the head's only fault. A person may have added a commit since its test."""
+        base = self._head.base
+        if self._head.commit == self._job.tested_commit or self._job.only_in_workspace:
+            return True
+        surroundings = await gather_surroundings(
+            self._parts, base.repository, base.remote, self._head.commit, self._all_siblings
+        )
+        failure = await self._tester.test_unless_passed(self._head, surroundings)
+        if failure:
+            _raise_if_install_failed(failure)
+        return failure is None
+
+    async def _accept_untestable(self, commit: str) -> PassedTests | None:
+        """Accept the failing ``commit`` if the tests never passed outside of a workspace, not even on the base."""
+        base = self._head.base
+        if not self._job.only_in_workspace or not await run_checks_on_base(
+            self._parts, base, self._tester.log, with_tests=True
+        ):
+            return None
+        surroundings = await self._gather_without_stand_ins(commit)
+        return surroundings.describe_pass(commit, base.commit, only_in_workspace=True)
+
+    def _require_pin_commands(self, libraries: list[MergedLibrary]) -> None:
+        """Raise PinCommandFailed if ecos has no command for one of the pins, so that a person must move it."""
+        profile = self._parts.profile
+        commands = profile.pin_commands_for(self._job.repository)
+        for library in libraries:
+            if commands == () or not (commands or library.pin.toolchain):
+                advice = f"Move the pin of {library.pin.package} yourself, or give the profile {profile.name} a `pin`."
+                add_to_log(self._tester.log, advice)
+                raise PinCommandFailed(
+                    shell_join(profile.test_commands_for(self._job.repository)[0])
+                )
+
+    async def _try_targets(self, candidates: list[tuple[MergedLibrary, list[str]]]) -> bool:
+        """Move the pins to their first targets, then to their next ones, until the tests pass and that is pushed.
+
+        Return whether they have passed. Raises PinCommandFailed if the last targets could not be tried.
+        """
+        failure = None
+        for position in range(max((len(targets) for _, targets in candidates), default=0)):
+            chosen = [
+                (row, targets[min(position, len(targets) - 1)]) for row, targets in candidates
+            ]
+            key = tuple(target for _, target in chosen)
+            try:
+                if key not in self._tries.targets and await self._move_test_and_push(chosen):
+                    return True
+            except PinCommandFailed as error:  # A tag may be for a release that failed.
+                failure = error
+            else:
+                failure = None
+                self._tries.targets.add(key)
+        if failure:
+            raise failure
+        return False
+
+    async def _move_test_and_push(self, targets: list[tuple[MergedLibrary, str]]) -> bool:
+        """Build and test the commit that moves the pins to ``targets``, and push it if it passes."""
+        head = self._head
+        scratch, moved = await PinMover(self._tester, head, self._siblings).move_pins(targets)
+        if scratch == head.commit:
+            add_to_log(self._tester.log, "The pin command has changed nothing.")
+            return False
+        author = UserCommitMaker(
+            self._parts.workspaces.git, self._clone.path, head.base.remote.clone_url
+        )
+        subject = render_pin_subject(self._job.language, moved)
+        commit = await author.create_commit(f"{scratch}^{{tree}}", [head.commit], subject)
+        passed = await self._test(commit) or await self._accept_untestable(commit)
+        if passed is None:
+            return False
+        # The bot must know the commit first, or it would take it for somebody's new work and stop the merge.
+        if await self._report(passed=passed, moved=tuple(moved)) and await self._push(commit):
+            pins = ", ".join(f"{pin.package} to {pin.target}" for pin in moved)
+            self._tell_user(f"has a new commit {commit[:7]}, which moves the pin of {pins}.")
+        return True
+
+    async def _push(self, commit: str) -> bool:
+        """Push ``commit``. Return False if the branch has moved meanwhile. Raises PinCommandFailed."""
+        head = self._head
+        pull = IssueRef(RepoName(*self._job.repository.split("/")), self._job.number)
+        record = WorkspaceRecord(pull, head.base.remote, head.branch, pushed=head.commit)
+        try:
+            await self._clone.push(self._parts.workspaces.git, record, commit)
+        except PushRejected as rejection:
+            if rejection.is_stale:
+                return False
+            add_to_log(self._tester.log, self._parts.gather_secrets().mask(str(rejection)))
+            raise PinCommandFailed("git push") from None
+        return True
+
+    async def _report_pass(self, passed: PassedTests) -> None:
+        if await self._report(passed=passed):
+            self._tell_user("needs no newer pin.")
+
+    async def _report(self, *, passed: PassedTests, moved: tuple[PinTarget, ...] = ()) -> bool:
+        """Report a result, and return whether the bot still wants it."""
+        name = self._parts.profile.name
+        report = ReportPins(name, self._job.pull_request, self._head.commit, passed, moved)
+        is_taken = await self._parts.bot.call_if_offered(REPORT_PINS, report)
+        return bool(is_taken)
+
+    async def _report_obstacle(
+        self,
+        obstacle: Literal["release", "fault", "fails"],
+        *,
+        unreleased: tuple[int, ...] = (),
+        command: str = "",
+    ) -> None:
+        job = self._job
+        report = ReportPins(
+            profile=self._parts.profile.name,
+            pull_request=job.pull_request,
+            head=self._head.commit,
+            obstacle=obstacle,
+            unreleased=unreleased,
+            command=command[:MAX_COMMAND_CHARS],
+        )
+        if not await self._parts.bot.call_if_offered(REPORT_PINS, report) or obstacle == job.stage:
+            return
+        libraries = ", ".join(row.repository for row in job.libraries if row.id in unreleased)
+        logs = f"`ecos run logs '{job.pull_request}'`"
+        words = {
+            "release": f"waits for you: release {libraries}.",
+            "fault": f"waits for its pin, since `{command}` fails ({logs}).",
+            "fails": f"fails its tests with the merged work of its libraries ({logs}).",
+        }
+        self._tell_user(words[obstacle])
+
+    def _tell_user(self, words: str) -> None:
+        self._parts.report(RunnerEvent(event="notice", detail=f"{self._job.pull_request} {words}"))
+
+
+def _raise_if_install_failed(failure: CommandFailure) -> None:
+    """Raise PinCommandFailed if packages could not be installed, as when a registry is down."""
+    if failure.is_set_up and (failure.unreadable or is_install_command(failure.ending.command)):
+        raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))

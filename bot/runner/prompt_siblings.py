@@ -1,0 +1,47 @@
+"""Renders the part of a prompt that says what lies beside the workspace, and what ecos has linked."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+_INTRODUCTION = """\
+## Other repositories
+
+These folders have the files of repositories that this work builds on. Read them, but do not change them:
+changes there are undone before the tests, and never published.
+"""
+_LINKED_RULE = """\
+ecos has linked it already: your commands and the tests use this code in place of the pinned `{package}`.
+  Do not install or link it yourself, and leave its version in manifests, lock files and submodules as it is:
+  ecos moves that pin after the merge."""
+_PATH_RULE = (
+    "Add no path to these folders to a manifest or lock file: no other checkout has them.\n"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class SiblingNote:
+    """What an agent is told of one sibling."""
+
+    name: str
+    commit: str = ""
+    """It is empty in a dry run, which fetches nothing."""
+    is_unmerged: bool = False
+    package: str = ""
+    """The pinned package for which the sibling stands in, if there is one."""
+
+
+def render_siblings_section(siblings: Sequence[SiblingNote]) -> str:
+    entries = "".join(f"- {_describe_sibling(sibling)}\n" for sibling in siblings)
+    return f"{_INTRODUCTION}\n{entries}\n{_PATH_RULE}"
+
+
+def _describe_sibling(sibling: SiblingNote) -> str:
+    if not sibling.commit:
+        return f"`../{sibling.name}`"
+    content = "unmerged work" if sibling.is_unmerged else "its default branch"
+    sentence = f"`../{sibling.name}` has {content} at commit {sibling.commit[:12]}."
+    return (
+        f"{sentence} {_LINKED_RULE.format(package=sibling.package)}"
+        if sibling.package
+        else sentence
+    )

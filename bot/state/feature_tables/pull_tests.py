@@ -1,0 +1,123 @@
+"""The table of the tests that runners have passed on the commits of pull requests, and what follows for their pins.
+
+A sibling *stands in* if the tests used its code in place of the version that the commit pins. Such a pull
+request must pass without it before it is merged. ``features/runs`` writes the table.
+"""
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Index, Instant, IssueId, PinStage, RepoId, TextId
+
+MAX_RESULTS_PER_PULL = 200
+
+
+@dataclass(frozen=True, slots=True)
+class StandIn:
+    """A library whose code took the place of a pinned package."""
+
+    pin: LibraryPin
+    pulls: tuple[IssueId, ...]
+    """The library's pull requests that the work needs, and that the pinned version lacks."""
+
+
+@dataclass(frozen=True, slots=True)
+class MovedPin:
+    package: str
+    target: str
+    """The version or commit that the package is pinned to now."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommitResult:
+    """The fact that the tests of ``profile`` passed on ``commit``, with ``base`` merged in."""
+
+    commit: str
+    base: str
+    profile: str
+    siblings: tuple[tuple[RepoId, str], ...] = ()
+    """The repositories that lay beside the checkout, each with its commit."""
+    stand_ins: tuple[StandIn, ...] = ()
+    only_in_workspace: bool = False
+    """Whether the tests passed only in the agent's workspace, since even the base fails in a fresh checkout."""
+    moved_from: str = ""
+    """The parent of ``commit``, if a runner made that commit to move pins."""
+    moved_pins: tuple[MovedPin, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class PinObstacle:
+    """The reason why a runner could not make the commit ``head`` pass without its stand-ins."""
+
+    head: str
+    stage: PinStage
+    at: Instant
+    libraries: tuple[RepoId, ...] = ()
+    """The libraries that lack a release."""
+    command: TextId | None = None
+    """The command that failed."""
+    entry: Index = Index(0)
+
+
+@dataclass(frozen=True, slots=True)
+class PullTests:
+    results: tuple[CommitResult, ...] = ()
+    """The newest result of each tested commit, oldest first."""
+    obstacle: PinObstacle | None = None
+
+
+PULL_TESTS = FeatureTable("pull-tests", IssueId, PullTests)
+"""The test results of each pull request. The runners of earlier releases report none."""
+
+
+def get_pull_tests(pull: IssueId, state: State) -> PullTests:
+    return PULL_TESTS.of(state).get(pull) or PullTests()
+
+
+def find_commit_result(pull: IssueId, commit: str, state: State) -> CommitResult | None:
+    results = get_pull_tests(pull, state).results
+    return next((result for result in results if result.commit == commit), None)
+
+
+def find_result_with_stand_ins(pull: IssueId, head: str, state: State) -> CommitResult | None:
+    """Return the newest result of ``pull`` that needed stand-ins, unless ``head`` has passed without any.
+
+    While there is one, ``head`` may pin an old version of a library. No other code decides that.
+    """
+    own_result = find_commit_result(pull, head, state)
+    if own_result is not None and not own_result.stand_ins:
+        return None
+    newest_first = reversed(get_pull_tests(pull, state).results)
+    return next((result for result in newest_first if result.stand_ins), None)
+
+
+def list_stand_ins(pull: IssueId, head: str, state: State) -> tuple[StandIn, ...]:
+    """List the stand-ins without which ``head`` has not passed yet."""
+    result = find_result_with_stand_ins(pull, head, state)
+    return result.stand_ins if result else ()
+
+
+def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | None:
+    """Return what keeps ``head`` from passing without its stand-ins. A new request to merge asks for a new try."""
+    obstacle = get_pull_tests(pull, state).obstacle
+    if obstacle is None or obstacle.head != head or not list_stand_ins(pull, head, state):
+        return None
+    is_asked_again = any(
+        request.entry > obstacle.entry and pinned.pull == pull
+        for request in MERGE_REQUESTS.of(state).values()
+        for pinned in request.waiting_pulls
+    )
+    return None if is_asked_again else obstacle
+
+
+def find_pin_stage(pull: IssueId, head: str, state: State) -> PinStage | None:
+    """Return how far ``head`` is from passing without stand-ins, or ``None`` if it needs none."""
+    stand_ins = list_stand_ins(pull, head, state)
+    if not stand_ins:
+        return None
+    needed_pulls = (state.items.get(needed) for stand_in in stand_ins for needed in stand_in.pulls)
+    if any(needed is None or needed.is_open_pull for needed in needed_pulls):
+        return PinStage.UNMERGED
+    obstacle = find_pin_obstacle(pull, head, state)
+    return obstacle.stage if obstacle else PinStage.DUE

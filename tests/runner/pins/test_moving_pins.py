@@ -1,0 +1,254 @@
+"""Once a library is merged, the pull request that pins it must pass without the stand-in before it is merged."""
+
+import pytest
+
+from bot.cli.agents.local_pins import LocalPinJobs
+from bot.errors import UserMistake
+from bot.features.merging.arguments import NamedRelease
+from bot.features.runs.operations import PIN_JOBS, REPORT_PINS
+from bot.features.runs.pin_arguments import ListPinJobs, PassedTests, PinTarget, ReportPins
+from bot.lab.runs.lab import PROFILE, USER
+from bot.lab.runs.scripts import Step
+from bot.lab.sandbox import acts
+from bot.vocabulary import RepoName
+from tests.runner.git.origin import commit_files, run_git_command
+from tests.runner.pins.harness import (
+    APP_ISSUE,
+    APP_PULL,
+    LIBRARY_PULL,
+    PLAN,
+    VersionFileKit,
+    open_pinned_plan,
+)
+from tests.toolchains.kits.submodules import SubmoduleKit
+
+pytestmark = pytest.mark.anyio
+
+
+@pytest.fixture
+async def submodule(tmp_path):
+    async with open_pinned_plan(tmp_path, SubmoduleKit) as plan:
+        yield plan
+
+
+@pytest.fixture
+async def released(tmp_path):
+    """Yield a plan whose library is merged, and whose app needs a release of it."""
+    async with open_pinned_plan(tmp_path, VersionFileKit) as plan:
+        plan.machine.configure(link=VersionFileKit.link, pin=VersionFileKit.pin)
+        assert await plan.run_once() == ["pull-request", "pull-request"]
+        await plan.merge_library_by_hand()
+        yield plan
+
+
+def read_app_file(plan, path):
+    return plan.run_git("web", "show", f"{plan.get_branch().head}:{path}")
+
+
+def fail_ci(plan):
+    plan.lab.act(acts.EndWorkflow(USER, RepoName("shop", "web"), "test", "failure", 2))
+
+
+async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_commit(submodule):
+    plan = submodule
+    await plan.run_once()
+    listed = await plan.request_merge(despite_checks=True)
+    assert [bool(row.pins) for row in listed.pulls] == [False, True]
+    await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
+    await plan.skip_minutes(2)
+    assert not plan.is_merged(APP_PULL)
+    assert "`ecos merge` on the runner's machine" in (await plan.find_request_row()).note
+
+    assert await plan.run_once() == []
+
+    await plan.skip_time_until(lambda: plan.is_merged(APP_PULL))
+    assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main")
+
+
+async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(submodule):
+    plan = submodule
+    await plan.run_once()
+    await plan.request_merge()
+    await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
+    branch = plan.get_branch()
+    checkout = await plan.clone("web", branch.ref.name)
+    merged = plan.run_git("api", "rev-parse", "main")
+    run_git_command(checkout, "update-index", "--cacheinfo", f"160000,{merged},lib")
+    commit = commit_files(checkout, {"test.py": "pass\n"})
+    passed = PassedTests(commit=commit, base=branch.head)
+    report = ReportPins(PROFILE, APP_PULL, branch.head, passed, (PinTarget("lib", merged),))
+
+    assert await plan.machine.parts.bot.call(REPORT_PINS, report)
+    await plan.lab.push_as_person("web", checkout, f"HEAD:{branch.ref.name}")
+
+    await plan.skip_minutes(2)
+    assert (await plan.find_request_row()).stage == "new-commit"
+
+
+@pytest.mark.long
+async def test_pull_request_that_passes_with_its_old_pin_gets_no_commit(submodule):
+    plan = submodule
+    plan.lab.scripts.set(APP_ISSUE, Step(write={"README.md": "An app.\n"}))
+    await plan.run_once()
+    await plan.merge_library_by_hand()
+
+    await plan.run_once()
+
+    assert plan.list_app_subjects() == ["Show the half"]
+    assert await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs()) == ()
+
+
+@pytest.mark.long
+async def test_pin_that_somebody_moved_to_the_unmerged_branch_moves_to_the_squashed_commit(
+    submodule,
+):
+    plan = submodule
+    await plan.run_once()
+    branch = plan.get_branch().ref.name
+    checkout = await plan.clone("web", branch)
+    unmerged = plan.get_branch(LIBRARY_PULL).head
+    run_git_command(checkout, "update-index", "--cacheinfo", f"160000,{unmerged},lib")
+    commit_files(checkout, {})
+    await plan.lab.push_as_person("web", checkout, f"HEAD:{branch}")
+    await plan.merge_library_by_hand(squash=True)
+
+    await plan.run_once()
+
+    pinned = plan.run_git("web", "rev-parse", f"{plan.get_branch().head}:lib")
+    assert pinned == plan.run_git("api", "rev-parse", "main") != unmerged
+
+
+@pytest.mark.long
+async def test_issue_that_runs_alone_after_its_librarys_merge_gets_a_stand_in_and_a_pin(tmp_path):
+    async with open_pinned_plan(tmp_path, SubmoduleKit, together=False) as plan:
+        assert await plan.run_once() == ["pull-request"]
+        await plan.merge_library_by_hand()
+
+        assert await plan.run_once() == ["pull-request"]
+        await plan.run_once()
+
+        assert "`../api` has its default branch" in plan.read_prompts()[0]
+        await plan.check_fresh_clone("web", plan.get_branch().ref.name)
+
+
+async def test_person_is_asked_for_a_release_and_failed_ci_starts_no_repair_meanwhile(released):
+    plan = released
+    await plan.skip_minutes(1)
+    fail_ci(plan)
+    assert await plan.run_once() == []
+    assert "release api" in await plan.run_command("brief")
+
+    await plan.release("v1.1.0")
+    await plan.release("v1.2.0")
+    assert await plan.run_once() == []
+
+    assert read_app_file(plan, "version") == "1.1.0"
+    assert plan.list_app_subjects() == ["Show the half", "Move the pin: api 1.1.0"]
+    fail_ci(plan)
+    await plan.run_once(daily_attempts=3)
+    assert len(plan.read_prompts()) == 2
+
+
+@pytest.mark.long
+async def test_tags_of_older_commits_pre_releases_and_other_packages_are_no_release(released):
+    plan = released
+    library = await plan.clone("api")
+    for tag, commit in (("v1.0.1", "v1.0.0"), ("v1.1.0rc1", "HEAD"), ("docs-2.0.0", "HEAD")):
+        run_git_command(library, "tag", tag, commit)
+        await plan.lab.push_as_person("api", library, tag)
+
+    await plan.run_once()
+
+    [job] = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
+    assert (job.stage, plan.list_app_subjects()) == ("release", ["Show the half"])
+
+
+@pytest.mark.long
+async def test_named_release_needs_no_tag_and_a_profiles_own_pin_needs_a_new_look(released):
+    plan = released
+    await plan.release(tag="")
+    for release, message in (("other=1.1.0", "name one of api"), ("api=--pre", "is no version")):
+        with pytest.raises(UserMistake, match=message):
+            await plan.request_merge(releases=(NamedRelease(*release.split("=")),))
+    await plan.request_merge(releases=(NamedRelease("shop/API", "v1.1.0"),))
+
+    await plan.run_once()
+
+    assert read_app_file(plan, "version") == "1.1.0"
+    await plan.skip_minutes(1)
+    assert (await plan.find_request_row()).stage == "new-commit"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", [("sh", "-c", "exit 7"), ("no-such-toolchain",)])
+async def test_pin_command_that_fails_is_named_and_uses_no_attempt(released, command):
+    plan = released
+    await plan.release()
+    plan.machine.configure(pin=(command,))
+
+    assert await plan.run_once() == []
+
+    assert f"since {command[0]}" in (await plan.run_command("brief")).replace("`", "")
+    plan.machine.configure(pin=VersionFileKit.pin)
+    await plan.run_once()
+    assert read_app_file(plan, "version") == "1.1.0"
+
+
+async def test_pin_command_that_writes_a_workflow_or_a_secret_pushes_nothing(released):
+    plan = released
+    await plan.release()
+    for path in (".github/workflows/ci.yml", ".env"):
+        script = f"echo {{version}} > version; mkdir -p .github/workflows; echo KEY=1 > {path}"
+        plan.machine.configure(pin=(("sh", "-c", script),))
+        await plan.run_once()
+        assert plan.list_app_subjects() == ["Show the half"]
+
+
+@pytest.mark.long
+async def test_merge_stops_and_an_agent_adapts_if_the_merged_library_differs_from_the_stand_in(
+    submodule,
+):
+    plan = submodule
+    await plan.run_once()
+    renamed = plan.kit.library_change["numbers_lib.py"].replace("half", "halve")
+    await plan.push("api", {"numbers_lib.py": renamed}, plan.get_branch(LIBRARY_PULL).ref.name)
+    adapted = {"test.py": plan.kit.app_change["test.py"].replace("half", "halve")}
+    plan.lab.scripts.set(APP_ISSUE, Step(write=adapted))
+    await plan.request_merge()
+    await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
+
+    await plan.run_once(daily_attempts=2)
+    await plan.skip_minutes(1)
+
+    row = await plan.find_request_row()
+    assert (row.stage, plan.list_app_subjects()) == ("dependency", ["Show the half"])
+    assert "fails its tests with the merged work of api" in plan.lab.comments(PLAN)[-1]
+    assert await plan.run_once() == ["pull-request"]
+    await plan.run_once()
+    await plan.check_fresh_clone("web", plan.get_branch().ref.name)
+
+
+@pytest.mark.long
+async def test_commit_of_a_person_that_breaks_the_tests_asks_for_no_release(released):
+    plan = released
+    await plan.push("web", {"test.py": "raise SystemExit(1)\n"}, plan.get_branch().ref.name)
+
+    await plan.run_once(daily_attempts=2)
+
+    assert any("fails its tests" in event.detail for event in plan.machine.events)
+    assert "release api" not in await plan.run_command("brief")
+
+
+@pytest.mark.long
+async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(released, tmp_path):
+    plan = released
+    await plan.release()
+    environment = plan.lab.environment() | {"XDG_STATE_HOME": str(tmp_path / "elsewhere")}
+    told = []
+
+    jobs = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
+    await LocalPinJobs(environment, told.append).try_due(jobs)
+
+    [sentence] = told
+    assert f"wait for a runner of {PROFILE}: none has run in" in sentence
+    assert plan.list_app_subjects() == ["Show the half"]
