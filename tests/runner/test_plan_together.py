@@ -1,4 +1,4 @@
-"""A small plan goes from its approval to its merge, with polling and a personal token."""
+"""A small plan goes from its approval to its merge, with polling, a personal token and a pinned submodule."""
 
 import pytest
 
@@ -26,3 +26,4 @@ async def test_joint_run_merges_three_issues_of_two_repositories_in_two_pull_req
 
         figures = together.figures()
     assert (figures["closed"], figures["pull_requests"], figures["green_after_merges"]) == (3, 2, 2)
+    assert figures["moved_pins"] == 1

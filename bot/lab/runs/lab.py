@@ -56,6 +56,7 @@ STILL_S = 120.0
 GRACE_S = 30.0
 _ECOS = (sys.executable, "-P", "-m", "bot")
 """With ``-P``, a folder ``bot`` in the user's current folder is not taken for ecos."""
+_MAX_LINE_BYTES = 2**24
 _OFTEN, _RARELY = Duration(1_000), Duration(3_000)
 _POLLING = replace(PACE, active=_OFTEN, quiet=_OFTEN, active_others=_RARELY, quiet_others=_RARELY)
 
@@ -227,7 +228,7 @@ class Lab:
         command += ["--profiles", str(profiles), "--folder", str(self.folder / machine)]
         with errors.open("wb") as file:
             process = ChildProcess(
-                command, self.environment() | variables, errors=file, line_limit=2**24
+                command, self.environment() | variables, errors=file, line_limit=_MAX_LINE_BYTES
             )
             runner = Runner(await process.start(), errors)
         reading = asyncio.create_task(runner.read(lambda event: self.seen(event)))  # noqa: PLW0108 it may change
@@ -239,17 +240,29 @@ class Lab:
 
     @asynccontextmanager
     async def command(
-        self, *arguments: str, **variables: str
+        self, *arguments: str, tell: Callable[[str], None] = lambda line: None, **variables: str
     ) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:
-        """Run a command of ecos until the block ends. The task returns its exit code and its output."""
+        """Run a command of ecos until the block ends. The task returns its exit code and its output.
+
+        ``tell`` gets each line of the output as soon as it is printed.
+        """
         command = (*_ECOS, *arguments)
         process = await asyncio.create_subprocess_exec(
-            *command, env=self.environment() | variables, stdin=DEVNULL, stdout=PIPE, stderr=STDOUT
+            *command,
+            env=self.environment() | variables,
+            stdin=DEVNULL,
+            stdout=PIPE,
+            stderr=STDOUT,
+            limit=_MAX_LINE_BYTES,
         )
 
         async def read_result() -> tuple[int, str]:
-            output, _ = await process.communicate()
-            return await process.wait(), output.decode(errors="replace")
+            assert process.stdout is not None
+            lines = []
+            async for line in process.stdout:
+                lines.append(line.decode(errors="replace"))
+                tell(lines[-1].rstrip())
+            return await process.wait(), "".join(lines)
 
         reading = asyncio.create_task(read_result())
         try:

@@ -11,10 +11,12 @@ from bot.lab.runs.lab import PROFILE, USER, Event, Lab, Runner
 from bot.lab.runs.person import name_of
 from bot.lab.runs.plan import PLAN, SLOTS, WATCHED_S
 from bot.lab.runs.scripts import Step
+from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins
 from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import AgentAttemptEnding
+from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.feature_tables.repairs import list_flaw_names
 from bot.vocabulary import RepoId
 
@@ -24,6 +26,7 @@ SCRIPTED = (
 )
 WISH = "Round half to even."
 CHANGE = {"rounding.py": 'ROUNDING = "half to even"\n'}
+ANNOUNCEMENT = "ecos adds a commit that moves this pin"
 GLANCE_SECONDS = 0.1
 SKIPPED_MILLISECONDS = 500
 """At each glance during the merge, which gives checks time to appear."""
@@ -31,7 +34,10 @@ SKIPPED_MILLISECONDS = 500
 
 @dataclass(slots=True)
 class Together:
-    """Each issue of the lab belongs to ``PLAN``. All other repositories build on that of the first issue."""
+    """Plays the story. Each issue of the lab belongs to ``PLAN``.
+
+    The first repository is the library, on which all others build. The second pins it as a submodule.
+    """
 
     lab: Lab
     tell: Callable[[str], None]
@@ -40,6 +46,9 @@ class Together:
     _events: list[Event] = field(default_factory=list)
     _failures: list[str] = field(default_factory=list)
     _checked_merges: int = 0
+    _moved_pins: int = 0
+    _library: RepoId = field(init=False)
+    _pinning: RepoId = field(init=False)
     _ci: ScriptedCi = field(init=False)
     _runner: Runner = field(init=False)
 
@@ -47,13 +56,17 @@ class Together:
         """Returns what went otherwise than it must. Raises Outage if the work stops."""
         lab = self.lab
         self._prepare()
+        await lab.stage.rest()
         tips_before = self._get_default_tips()
         self.tell(f"{USER} approves the plan: ecos run '{PLAN}' --together --slots {SLOTS}")
         async with lab.runner(PLAN, "--together", "--slots", str(SLOTS)) as self._runner:
             await self._wait_for_pull_requests()
             await self._request_change()
+            reviewed = self._get_pull(self._pinning)
+            self._check_stand_in(reviewed)
             await self._merge()
         await lab.stage.rest()
+        self._check_moved_pin(reviewed)
         self._check_each_merge(tips_before)
         self._check_issues()
         self._failures += lab.faults()
@@ -69,12 +82,14 @@ class Together:
             "pull_requests": len(self._list_pulls()),
             "closed": sum(map(self.lab.is_closed, self._issues)),
             "green_after_merges": self._checked_merges,
+            "moved_pins": self._moved_pins,
         }
 
     def _prepare(self) -> None:
         lab, store = self.lab, self.lab.stage.world.store
         names = [name_of(store, at) for at in sorted(store.issues)]
         self._issues = [name for name in names if name != PLAN]
+        self._pin_library()
         seconds = WATCHED_S if self.watched else 0
         for issue in self._issues:
             work = Step(write=write_code(lab, issue), seconds=seconds)
@@ -86,6 +101,15 @@ class Together:
         lab.seen = self._tell_event
         self._ci = ScriptedCi(lab, workflow="test", find_errors=self._test_as_ci)
 
+    def _pin_library(self) -> None:
+        self._library, self._pinning, *_ = sorted(self.lab.stage.world.store.repositories)
+        add_submodule(self.lab, self._pinning, self._library)
+        pinning = self._name_repository(self._pinning)
+        self.lab.profiles[PROFILE]["repositories"] = {pinning: {"setup": list(SETUP_COMMAND)}}
+        self.tell(
+            f"{pinning} pins the private {self._name_repository(self._library)} as a submodule."
+        )
+
     async def _wait_for_pull_requests(self) -> None:
         await self._work_until(lambda: self._list_delivered() >= {*self._issues})
         pulls = self._list_pulls()
@@ -96,14 +120,18 @@ class Together:
             )
         self._ci.run_jobs()
         for pull in pulls[1:]:
-            if self._ci.results[branch_of(pull).head] == "failure":
-                self.tell(f"CI of {self._name(pull)} is red, since a dependency is not merged.")
-            else:
+            if self._ci.results[branch_of(pull).head] != "failure":
                 self._failures.append(f"CI of {self._name(pull)} passes without its dependency")
+            elif pull.at.repo == self._pinning:
+                self.tell(
+                    f"CI of {self._name(pull)} is red for its old pin. That starts no repair."
+                )
+            else:
+                self.tell(f"CI of {self._name(pull)} is red, since a dependency is not merged.")
 
     async def _request_change(self) -> None:
         """Ask at the pull request that all others were built on, and wait until each has been tested again."""
-        first_pull = self._name(self._list_pulls()[0])
+        first_pull = self._name(self._get_pull(self._library))
         self.tell(f"{USER} writes at {first_pull}: /ecos repair {WISH}")
         self.lab.comment(first_pull, f"/ecos repair {WISH}")
         await self._work_until(self._is_change_tested)
@@ -123,15 +151,42 @@ class Together:
         is_due = any(list_flaw_names(pull.at, state) for pull in self._list_pulls())
         return len(tested) == len(self._get_default_tips()) and not is_due
 
+    def _check_stand_in(self, pull: Issue) -> None:
+        library_pull = self._get_pull(self._library)
+        stand_ins = list_stand_ins(pull.at, branch_of(pull).head, self.lab.stage.run.bot.state)
+        if any(library_pull.at in stand_in.pulls for stand_in in stand_ins):
+            self.tell(
+                f"{self._name(pull)} has passed its tests with {self._name(library_pull)} standing in for its pin."
+            )
+        else:
+            self._failures.append(f"nothing has stood in for the pin of {self._name(pull)}")
+
     async def _merge(self) -> None:
         self.tell(f"{USER} merges: ecos merge '{PLAN}' --yes")
-        async with self.lab.command("merge", PLAN, "--yes") as merging:
+        async with self.lab.command(
+            "merge", PLAN, "--yes", tell=lambda line: self.tell(f"  {line}")
+        ) as merging:
             await self._work_until(merging.done, skips_waits=not self.watched)
             exit_code, output = merging.result()
-        for line in output.splitlines():
-            self.tell(f"  {line}")
         if exit_code:
             self._failures.append(f"ecos merge ended with {exit_code}")
+        if ANNOUNCEMENT not in output:
+            self._failures.append("the list of ecos merge does not announce that a pin moves")
+
+    def _check_moved_pin(self, reviewed: Issue) -> None:
+        """Check that the pull request has moved its pin to the library's merged commit, after its review."""
+        tips = self._get_default_tips()
+        [old_pin] = read_pins(self.lab, self._pinning, branch_of(reviewed).head).values()
+        [new_pin] = read_pins(self.lab, self._pinning, tips[self._pinning]).values()
+        if new_pin != old_pin and new_pin == tips[self._library]:
+            self._moved_pins += 1
+            self.tell(
+                f"{self._name(reviewed)} has moved its pin from {old_pin[:7]} to the merged commit {new_pin[:7]}."
+            )
+        else:
+            self._failures.append(
+                f"the merge has not moved the pin of {self._name(reviewed)} to the merged commit"
+            )
 
     def _check_each_merge(self, tips_before: dict[RepoId, str]) -> None:
         """Test all default branches as they were after each merge. Each has had only that one."""
@@ -164,7 +219,7 @@ class Together:
         return files.items() <= self.lab.files(ref_named(issue).repo.name).items()
 
     def _test_as_ci(self, repo: RepoId, commit: str) -> list[str]:
-        """CI knows nothing of the plan: it checks out the default branches of the siblings."""
+        """CI knows nothing of the plan: it checks out the pinned commit, or the default branches of the siblings."""
         return run_tests(self.lab, repo, self._get_default_tips() | {repo: commit})
 
     def _get_default_tips(self) -> dict[RepoId, str]:
@@ -176,6 +231,9 @@ class Together:
         items = self.lab.stage.world.store.issues.values()
         return sorted((item for item in items if item.branch), key=lambda pull: pull.at)
 
+    def _get_pull(self, repo: RepoId) -> Issue:
+        return next(pull for pull in self._list_pulls() if pull.at.repo == repo)
+
     def _list_delivered(self, since: int = 0) -> set[str]:
         """List the issues for which an attempt has ended with passing tests and a pull request."""
         return {
@@ -186,6 +244,10 @@ class Together:
 
     def _name(self, pull: Issue) -> str:
         return name_of(self.lab.stage.world.store, pull.at)
+
+    def _name_repository(self, repo: RepoId) -> str:
+        store = self.lab.stage.world.store
+        return str(store.full_name(store.repositories[repo]))
 
     async def _work_until(
         self, condition: Callable[[], object], *, skips_waits: bool = False

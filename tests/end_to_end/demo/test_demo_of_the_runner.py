@@ -85,3 +85,4 @@ def test_twelve_issues_are_reviewed_once_and_merged_in_four_pull_requests():
     assert found["failures"] == [], ended.stderr
     assert ended.returncode == 0
     assert (found["closed"], found["pull_requests"], found["green_after_merges"]) == (12, 4, 4)
+    assert found["moved_pins"] == 1

@@ -1,4 +1,5 @@
 # A plan of twelve issues, five deep, over four private repositories. bot/lab/runs/together.py has what the agents and marie do.
+# It also gives the second repository the first as a submodule.
 name: together
 
 ecosystem:
