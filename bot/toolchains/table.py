@@ -1,6 +1,6 @@
 """The table of toolchains, and the questions that concern all its rows."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 
 from bot.toolchains.cargo.row import Cargo
@@ -10,7 +10,7 @@ from bot.toolchains.node.pnpm import Pnpm
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
-from bot.toolchains.toolchain import Command, Library, Pin, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import Command, Library, Link, Pin, ProjectFiles, Toolchain
 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
@@ -29,6 +29,16 @@ def is_manifest(path: str, toolchains: Iterable[Toolchain] = TOOLCHAINS) -> bool
 def is_install_command(command: Command) -> bool:
     """Return whether a set-up command installs the pinned packages of any toolchain."""
     return any(toolchain.is_install_command(command) for toolchain in TOOLCHAINS)
+
+
+def add_link_to_setup(setup: Sequence[Command], link: Link) -> tuple[Command, ...]:
+    """Return the set-up commands with those of ``link`` after the last that installs packages, so before a build."""
+    installs = [
+        position for position, command in enumerate(setup, 1) if is_install_command(command)
+    ]
+    position = max(installs, default=len(setup))
+    commands = [link.replaced_setup.get(command, command) for command in setup]
+    return (*commands[:position], *link.commands, *link.postponed_setup, *commands[position:])
 
 
 def find_pin(files: ProjectFiles, library: Library) -> Pin | None:

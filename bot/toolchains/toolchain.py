@@ -83,6 +83,10 @@ class Link:
     commands: tuple[Command, ...] = ()
     variables: Mapping[str, str] = field(default_factory=dict)
     """The environment variables for the set-up, these commands, the agent and the tests."""
+    replaced_setup: Mapping[Command, Command] = field(default_factory=dict)
+    """The commands that run in place of some set-up commands, and that leave out the project's own build."""
+    postponed_setup: tuple[Command, ...] = ()
+    """The commands that make up for that, after the link."""
 
 
 @dataclass(frozen=True, slots=True)

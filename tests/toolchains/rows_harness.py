@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from bot.toolchains.table import find_pin, get_toolchain, is_manifest
+from bot.toolchains.table import add_link_to_setup, find_pin, get_toolchain, is_manifest
 from bot.toolchains.toolchain import Library, LinkRequest, Pin, ProjectFiles, StandIn
 from tests.toolchains.kits.kit import Kit, write_files
 
@@ -101,13 +101,10 @@ class Workbench:
         row = get_toolchain(stand_ins[0].pin.toolchain)
         link = row.plan_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins))
         write_files(tree, link.files)
-        setup = self.kit.setup
-        installs = [index for index, command in enumerate(setup) if row.is_install_command(command)]
-        position = installs[-1] + 1 if installs else len(setup)
         environment = self.kit.environment
         self.kit.environment = environment | dict(link.variables)
         try:
-            for command in (*setup[:position], *link.commands, *setup[position:], *self.kit.test):
+            for command in (*add_link_to_setup(self.kit.setup, link), *self.kit.test):
                 self.kit.run(tree, *command)
         finally:
             self.kit.environment = environment

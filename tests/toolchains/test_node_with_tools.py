@@ -88,6 +88,21 @@ def test_link_reaches_a_transitive_dependency_but_leaves_another_major_version_a
 
 
 @pytest.mark.long
+def test_script_of_the_app_that_builds_at_its_installation_gets_the_stand_in(bench):
+    build = USES_HALF.format("lib") + "require('fs').writeFileSync('built.js', '');\n"
+    files = {"build.js": build, ".gitignore": "node_modules\nbuilt.js\n"}
+    scripts = {"prepare": "node build.js", "test": "node test.js"}
+    options = ("--ignore-scripts",)
+    dependencies = {"lib": "^1.0.0"}
+    seed_app(
+        bench, "require('./built.js');", files, options, scripts=scripts, dependencies=dependencies
+    )
+    bench.commit("lib", bench.kit.library_change)
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
 def test_link_builds_one_stand_in_with_another(bench):
     dependencies = {"lib": "^1.0.0"}
     publish(bench, "@acme/middle", "1.0.0", dependencies=dependencies)

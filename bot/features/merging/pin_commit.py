@@ -27,8 +27,13 @@ _SUBMODULES = "submodules"
 class _Versions:
     """One file or submodule in the parent and in the commit."""
 
-    before: TreeEntry
+    before: TreeEntry | None
+    """It is ``None`` for a new file, which only a toolchain that writes one accepts."""
     after: TreeEntry
+
+    @property
+    def is_changed(self) -> bool:
+        return self.before is None or self.before.sha != self.after.sha
 
 
 async def moves_only_pins(
@@ -44,7 +49,7 @@ async def moves_only_pins(
     entries = await _fetch_versions(remote, parent, commit)
     if entries is None:
         return False
-    changes = [entry for entry in entries if entry.before.sha != entry.after.sha]
+    changes = [entry for entry in entries if entry.is_changed]
     if not 0 < len(changes) <= MAX_CHANGED_PATHS:
         return False
     files_by_toolchain = _assign_changes(changes, packages)
@@ -64,17 +69,16 @@ async def _fetch_versions(
 ) -> list[_Versions] | None:
     """Fetch both versions of each file and submodule. Raises Outage.
 
-    Return ``None`` unless both trees can be read, and have the same paths with the same modes.
+    Return ``None`` unless both trees can be read, and each path of the parent is still there with its mode.
     """
     before = await remote.fetch_tree_entries(parent)
     after = await remote.fetch_tree_entries(commit)
-    if before is None or after is None or len(before) != len(after):
+    if before is None or after is None:
         return None
-    # Git sorts each tree, so equal paths come in equal order.
-    pairs = [*zip(before, after, strict=True)]
-    if any(old.path != new.path or old.mode != new.mode for old, new in pairs):
+    if not {(old.path, old.mode) for old in before} <= {(new.path, new.mode) for new in after}:
         return None
-    return [_Versions(old, new) for old, new in pairs if not new.is_folder]
+    old_by_path = {old.path: old for old in before}
+    return [_Versions(old_by_path.get(new.path), new) for new in after if not new.is_folder]
 
 
 def _assign_changes(
@@ -109,7 +113,7 @@ async def _ask_toolchain(
     packages: Collection[str],
 ) -> bool:
     """Return whether ``toolchain`` finds only moved pins of ``packages`` in ``files``. Raises Outage."""
-    before = await _fetch_files(remote, [file.before for file in files])
+    before = await _fetch_files(remote, [file.before for file in files if file.before])
     after = await _fetch_files(remote, [file.after for file in files])
     if before is None or after is None:
         return False

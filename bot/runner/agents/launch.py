@@ -21,7 +21,7 @@ from bot.runner.agents.profiles import (
 from bot.system.places import find_command, find_unsafe_batch_argument
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
-from bot.toolchains.table import is_install_command
+from bot.toolchains.table import add_link_to_setup
 from bot.toolchains.toolchain import Command, Link
 
 _SANDBOX_SYSTEM_PATHS = (
@@ -103,13 +103,8 @@ class LaunchJob:
 
     @property
     def setup_commands(self) -> tuple[Command, ...]:
-        """The set-up commands, with those of ``link`` after the one that installs packages, and so before a build."""
-        commands = self.profile.setup_commands_for(self.repository)
-        installs = [
-            position for position, command in enumerate(commands, 1) if is_install_command(command)
-        ]
-        position = max(installs, default=len(commands))
-        return (*commands[:position], *self.link.commands, *commands[position:])
+        """The profile's set-up commands, together with those of ``link``."""
+        return add_link_to_setup(self.profile.setup_commands_for(self.repository), self.link)
 
     def format_for_people(self, command: Command) -> str:
         """Return ``command`` as one line without secrets, and without the folders that lead to the workspace."""

@@ -183,8 +183,26 @@ class _PinJobRun:
         failure = await self._tester.test_unless_passed(target, surroundings)
         if failure is None:
             return surroundings.describe_pass(commit, self._head.base.commit)
-        _raise_if_install_failed(failure)
+        await self._raise_if_set_up_is_broken(failure, commit)
         return None
+
+    async def _raise_if_set_up_is_broken(self, failure: CommandFailure, commit: str) -> None:
+        """Raise PinCommandFailed if the set-up fails for a reason that no pin mends, as when a registry is down.
+
+        On the head, a build that is part of the set-up may fail for the old pin, so the base must fail too.
+        """
+        if not failure.is_set_up:
+            return
+        if commit == self._head.commit:
+            is_broken = bool(
+                await run_checks_on_base(
+                    self._parts, self._head.base, self._tester.log, with_tests=False
+                )
+            )
+        else:
+            is_broken = is_install_command(failure.ending.command)
+        if is_broken or failure.unreadable:
+            raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))
 
     async def _passes_with_stand_ins(self) -> bool:
         """Return whether the old pins are the head's only fault. A person may have added a commit since its test."""
@@ -196,7 +214,7 @@ class _PinJobRun:
         )
         failure = await self._tester.test_unless_passed(self._head, surroundings)
         if failure:
-            _raise_if_install_failed(failure)
+            await self._raise_if_set_up_is_broken(failure, self._head.commit)
         return failure is None
 
     async def _accept_untestable(self, commit: str) -> PassedTests | None:
@@ -319,9 +337,3 @@ class _PinJobRun:
 
     def _tell_user(self, words: str) -> None:
         self._parts.report(RunnerEvent(event="notice", detail=f"{self._job.pull_request} {words}"))
-
-
-def _raise_if_install_failed(failure: CommandFailure) -> None:
-    """Raise PinCommandFailed if packages could not be installed, as when a registry is down."""
-    if failure.is_set_up and (failure.unreadable or is_install_command(failure.ending.command)):
-        raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))

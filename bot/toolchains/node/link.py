@@ -4,16 +4,23 @@ import json
 from collections.abc import Callable
 from importlib import resources
 
+from bot.toolchains.node.package_json import MANIFEST, parse_json
 from bot.toolchains.node.specifiers import VERSION_PATTERN
-from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, Pin
+from bot.toolchains.toolchain import LINKS_FOLDER, Command, Link, LinkRequest, Pin, Toolchain
+from bot.toolchains.unchecked import as_table
 
 _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"
+_INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
+_RUN_POSTPONED_SCRIPTS: dict[str, tuple[Command, ...]] = {
+    "npm": (("npm", "rebuild"), ("npm", "run", "--if-present", "prepare")),
+    "pnpm": (("pnpm", "rebuild", "--recursive", "--pending"),),
+}
 
 
 def plan_script_link(
-    program: str, request: LinkRequest, list_exceptions: Callable[[Pin], list[str]]
+    toolchain: Toolchain, request: LinkRequest, list_exceptions: Callable[[Pin], list[str]]
 ) -> Link:
-    """Return the link that builds each stand-in, and installs it with ``program``.
+    """Return the link that builds each stand-in, and installs it with the program of ``toolchain``.
 
     ``list_exceptions`` names the places that keep their own version of a package, as the script expects them.
     """
@@ -32,7 +39,23 @@ def plan_script_link(
     }
     # pnpm would otherwise notice the link before it runs a script, and install the pinned version again.
     variables = {"pnpm_config_verify_deps_before_run": "false"}
-    return Link(files=files, commands=(("node", _SCRIPT, program),), variables=variables)
+    installs = _list_installs_that_build(toolchain, request)
+    return Link(
+        files=files,
+        commands=(("node", _SCRIPT, toolchain.name),),
+        variables=variables,
+        replaced_setup={command: (*command, "--ignore-scripts") for command in installs},
+        postponed_setup=_RUN_POSTPONED_SCRIPTS[toolchain.name] if installs else (),
+    )
+
+
+def _list_installs_that_build(toolchain: Toolchain, request: LinkRequest) -> list[Command]:
+    """List the set-up commands that run a script of the project itself, which may need the stand-ins' code."""
+    scripts = as_table(parse_json(request.files.texts.get(MANIFEST, "")).get("scripts"))
+    if _INSTALL_SCRIPTS.isdisjoint(scripts):
+        return []
+    installs = filter(toolchain.is_install_command, request.setup)
+    return [command for command in installs if "--ignore-scripts" not in command]
 
 
 def is_other_series(version: str, pinned: str) -> bool:

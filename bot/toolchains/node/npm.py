@@ -94,7 +94,7 @@ class Npm(Toolchain):
                 if name == pin.package and is_other_series(specifier, pin.current)
             ]
 
-        return plan_script_link("npm", request, list_exceptions)
+        return plan_script_link(self, request, list_exceptions)
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
         members = _read_members(files)

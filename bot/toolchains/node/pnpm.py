@@ -95,7 +95,7 @@ class Pnpm(Toolchain):
                 and is_other_series(dependency.package.version, pin.current)
             ]
 
-        return plan_script_link("pnpm", request, list_exceptions)
+        return plan_script_link(self, request, list_exceptions)
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
         members = read_members(files, _read_settings(files).get("packages"))
