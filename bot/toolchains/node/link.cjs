@@ -101,7 +101,6 @@ function installWithPnpm(folder, links, prefix) {
     }
     const options = `--config.lockfile=false --config.global-pnpmfile=${prefix}/hook.cjs`;
     run(folder, `pnpm install --no-frozen-lockfile ${options}`);
-    if (!isInstalled) run(folder, "pnpm rebuild --recursive --pending");
   } finally {
     if (settings) fs.writeFileSync(settingsFile, settings);
     else fs.rmSync(settingsFile, { force: true });

@@ -13,7 +13,8 @@ _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"
 _INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
 _RUN_POSTPONED_SCRIPTS: dict[str, tuple[Command, ...]] = {
     "npm": (("npm", "rebuild"), ("npm", "run", "--if-present", "prepare")),
-    "pnpm": (("pnpm", "rebuild", "--recursive", "--pending"),),
+    # The link's own `pnpm install` runs them. `pnpm rebuild` would install the pinned versions again.
+    "pnpm": (),
 }
 
 
