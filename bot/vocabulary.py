@@ -90,7 +90,7 @@ class PinStage(StrEnum):
     """How far a pull request that was tested with stand-ins is from passing without them."""
 
     UNMERGED = "unmerged"
-    """A library's pull request is still open."""
+    """A library's pull request is not merged."""
     DUE = "due"
     """A runner is to test it without the stand-ins, and to move its pins if that fails."""
     RELEASE = "release"

@@ -9,6 +9,7 @@ from dataclasses import replace
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BEAT, END
+from bot.features.runs.pin_arguments import PassedTests
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import read_log_tail
@@ -181,7 +182,9 @@ class AttemptClaim:
                 if time.monotonic() - renewed_at > MAX_UNRENEWED_FRACTION * CLAIM_LIFETIME_SECONDS:
                     self.stop(AgentAttemptEnding.STOPPED, "the claim could not be renewed")
 
-    async def _send_heartbeat(self, *, retry: bool = False, text_digest: str = "") -> str:
+    async def _send_heartbeat(
+        self, *, retry: bool = False, text_digest: str = "", passed: PassedTests | None = None
+    ) -> str:
         """Send one heartbeat, and apply the limits or the order to stop that the bot answers with.
 
         Return the reason why the bot's state is stale, or an empty string if it is not. An agent that has
@@ -197,6 +200,7 @@ class AttemptClaim:
             self._read_log_tail(),
             self._secrets.compute_fingerprints() if self.job.takes_fingerprints else (),
             text_digest,
+            passed if self.job.takes_results else None,
         )
         seconds_alive = progress.alive
         spent = progress.dollars or 0
@@ -214,16 +218,18 @@ class AttemptClaim:
             self.stop(answer.stop, answer.message)
         return answer.stale
 
-    async def ensure_still_valid(self) -> None:
+    async def ensure_still_valid(self, passed: PassedTests | None = None) -> None:
         """Raise CancelledError if the claim has ended, or the issue has changed since the work was done.
 
         This first waits until the bot has caught up with GitHub. Before a push, it raises Outage if GitHub
-        does not show the issue.
+        does not show the issue. ``passed`` is a test result that the bot must have before the push.
         """
         text_digest = ""
         if self.job.text_digest and self.stage in ("judge", "push"):
             text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
-        stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest)
+        stale_reason = await self._send_heartbeat(
+            retry=True, text_digest=text_digest, passed=passed
+        )
         if stale_reason and not self.stopped.done():
             self.report_event(
                 RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}")

@@ -136,14 +136,19 @@ class WorkJudge:
             )
         else:
             evidence = await self._gather_evidence(workspace, ignored, passed)
+            await self._confirm_push(workspace, commit or workspace.head_commit, passed)
             result = await self._publish(workspace, changes, commit, context, evidence)
-        return result and result._replace(passed=self._describe_pass(workspace, passed))
+        return result and result._replace(
+            passed=self._describe_pass(workspace, workspace.head_commit, passed)
+        )
 
-    def _describe_pass(self, workspace: Workspace, passed: PassedWork) -> PassedTests | None:
+    def _describe_pass(
+        self, workspace: Workspace, commit: str, passed: PassedWork
+    ) -> PassedTests | None:
         if not self._parts.profile.test_commands_for(self._job.repository):
             return None
         return passed.surroundings.describe_pass(
-            workspace.head_commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
+            commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
         )
 
     def _needs_only_tests(self, changes: CheckedChanges) -> bool:
@@ -177,6 +182,19 @@ class WorkJudge:
             undone_edits=workspace.undone_edits,
         )
 
+    async def _confirm_push(self, workspace: Workspace, commit: str, passed: PassedWork) -> None:
+        """Make sure that the work is still wanted, and tell the bot of its stand-ins.
+
+        It must know of them before the push, since it may never hear how this attempt ends.
+        """
+        self._claim.begin_stage("push", "pushing")
+        result = (
+            self._describe_pass(workspace, commit, passed)
+            if passed.surroundings.stand_ins
+            else None
+        )
+        await self._claim.ensure_still_valid(result)
+
     async def _publish(
         self,
         workspace: Workspace,
@@ -189,8 +207,6 @@ class WorkJudge:
 
         Return None if the branch has changed on GitHub, since the test results are stale then.
         """
-        self._claim.begin_stage("push", "pushing")
-        await self._claim.ensure_still_valid()
         self._claim.is_publishing = True  # From here on, stop() lets the push finish.
         checked_at = time.time()
         if not await workspace.publish(changes, commit):

@@ -9,6 +9,7 @@ from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.claim import AttemptClaim
 from bot.runner.commit_tests import CommandFailure, CommitTester, run_set_up, run_test_commands
 from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
@@ -78,7 +79,9 @@ class WorkTester:
         if not (profile.setup_commands_for(repository) or profile.test_commands_for(repository)):
             return PassedWork(surroundings)
         base = self._blame.get_base(workspace)
-        target = CheckoutTarget(workspace.checkout_name, workspace.branch, commit, base)
+        target = CheckoutTarget(
+            name_test_checkout(self._job.number), workspace.branch, commit, base
+        )
         failure = await self._commit_tester.test_unless_passed(target, surroundings)
         if failure is None:
             return PassedWork(surroundings)

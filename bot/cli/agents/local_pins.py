@@ -7,8 +7,7 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import Misconfigured, Outage
 from bot.features.runs.pin_arguments import PinJob
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
-from bot.runner.folder import Folder
+from bot.runner.agents.profiles import load_profile
 from bot.runner.parts import RunnerEvent
 from bot.runner.pins.watcher import PinWatcher
 
@@ -39,18 +38,12 @@ class LocalPinJobs:
 
     async def _try_job(self, job: PinJob) -> None:
         folder = locate_runner_folder(self._environment, None)
-        profile = self._load_profile(job, folder)
+        # A profile of that name from another file may lack the user's wrapper.
+        if (source := folder.read_profile_source(job.profile)) is None:
+            return
+        profile = load_profile(job.profile, source.path, self._environment)
         async with open_runner_parts(self._environment, profile, folder.create()) as parts:
             await self._watcher.try_job(replace(parts, report=self._report), job)
-
-    def _load_profile(self, job: PinJob, folder: Folder) -> AgentLaunchProfile:
-        """Load the profile from the file that its runner read. Another of that name may lack the user's wrapper."""
-        source = folder.read_profile_source(job.profile)
-        if source is None:
-            raise Misconfigured(
-                f"none has run in {folder.root}. Start `ecos run --agent {job.profile}` as you did before"
-            )
-        return load_profile(job.profile, source.path, self._environment)
 
     def _report(self, event: RunnerEvent) -> None:
         self._tell(event.detail)

@@ -14,8 +14,9 @@ from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, Language, PinStage
 
 TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
@@ -80,7 +81,9 @@ def describe_stage(
 
     ``command`` is what this reader can run to see the dependencies.
     """
-    if pinned.stage in (MergeStage.WAITING, MergeStage.DEPENDENCY) and (
+    has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
+    is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
+    if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (
         words := describe_pin_stage(pinned.pull, pinned.head, audience, language)
     ):
         return words

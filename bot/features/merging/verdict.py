@@ -23,10 +23,10 @@ from bot.github.objects import to_instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
-from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
+from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time, has_state
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
-from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
-from bot.vocabulary import Duration, Instant, IssueId, PinStage
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage, list_stand_ins
+from bot.vocabulary import Duration, Instant, IssueId, ItemState, PinStage
 
 CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
@@ -105,9 +105,8 @@ async def judge_candidate(
         candidate, send
     ):
         return MergeStep.WAIT
-    # Not even `--despite-checks` merges a commit that may pin a version without the code that it uses.
-    if pin_stage := find_pin_stage(pinned.pull, pinned.head, state):
-        return MergeStage.DEPENDENCY if pin_stage is PinStage.FAILS else MergeStep.WAIT
+    if verdict := await _judge_pins(candidate, send):
+        return verdict
     results = await fetch_ci_results(pinned.head, remote)
     if verdict := await _judge_checks(candidate, remote_pull, results, remote):
         return verdict
@@ -208,6 +207,27 @@ async def _has_open_dependency(candidate: MergeCandidate, send: Send) -> bool:
         if await remote.is_item_open(item.number):
             return True
     return False
+
+
+async def _judge_pins(candidate: MergeCandidate, send: Send) -> MergeStage | MergeStep | None:
+    """Return whether to wait for the pull request's pins or to stop, or ``None`` if it passes without stand-ins.
+
+    Not even ``--despite-checks`` merges a commit that may pin a version without the code that it uses.
+    """
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    stage = find_pin_stage(pinned.pull, pinned.head, state)
+    if stage is None:
+        return None
+    # A waived dependency holds no gate, but no pin can move to its unmerged work.
+    needed = {
+        pull for used in list_stand_ins(pinned.pull, pinned.head, state) for pull in used.pulls
+    }
+    needed -= {*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()}
+    still_open = sorted(pull for pull in needed if has_state(pull, ItemState.OPEN, state))
+    if stage is PinStage.FAILS or await is_any_obstacle_unmet(still_open, state, send):
+        return MergeStage.DEPENDENCY
+    return MergeStep.WAIT
 
 
 async def _judge_checks(

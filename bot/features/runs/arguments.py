@@ -237,7 +237,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     takes_delivery: bool = False
     """Whether the bot accepts ``End.delivered``. An older bot refuses an ``End`` that has it."""
     takes_results: bool = False
-    """Whether the bot accepts ``End.passed`` and ``End.failed_command``. An older bot refuses them."""
+    """Whether the bot accepts the fields ``passed`` and ``failed_command``. An older bot refuses them."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
@@ -297,6 +297,8 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     The bot then checks the issue on GitHub. It answers ``stopped`` if the issue has changed, and
     ``push-failed`` if GitHub does not show the issue.
     """
+    passed: PassedTests | None = None
+    """The result of the commit that the runner is about to push, if it needed stand-ins."""
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):

@@ -10,12 +10,13 @@ from bot.features.runs import (
     rules,
     texts,
 )
+from bot.features.runs.result_watcher import UndeliveredResultWatcher
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
-from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 AGENT_RUNS_FEATURE = Feature(
@@ -30,6 +31,7 @@ AGENT_RUNS_FEATURE = Feature(
         JOINT_RUN_MEMBERS,
         RUNNER_DELIVERIES,
         PULL_TESTS,
+        UNDELIVERED_RESULTS,
     ),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=(
@@ -42,8 +44,8 @@ AGENT_RUNS_FEATURE = Feature(
         rules.decide_runner_call,
         requests.decide_run_request,
         joint_rules.decide_together,
-        pin_facts.decide_pin_report,
+        pin_facts.decide_test_report,
     ),
     decision_inputs=(rules.NEEDS, requests.NEEDS, pin_facts.NEEDS),
-    workers=(LostAttemptWatcher,),
+    workers=(LostAttemptWatcher, UndeliveredResultWatcher),
 )

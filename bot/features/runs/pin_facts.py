@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.runs.joint_rules import build_retest_request
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -14,10 +15,12 @@ from bot.record.kind import Fact, kind
 from bot.state.feature_tables.pull_tests import (
     MAX_RESULTS_PER_PULL,
     PULL_TESTS,
+    UNDELIVERED_RESULTS,
     CommitResult,
     PinObstacle,
     get_pull_tests,
 )
+from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -31,6 +34,30 @@ class PinsCalled(FeatureInbound):
     item: IssueId
     result: CommitResult | None = None
     obstacle: PinObstacle | None = None
+
+
+@kind("push-announced")
+class PushAnnounced(FeatureInbound):
+    """A runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
+
+    item: IssueId
+    result: CommitResult
+
+
+@kind("announced-push-found")
+class AnnouncedPushFound(FeatureInbound):
+    """The commit that was announced for the issue ``item`` is the head of ``pull``."""
+
+    item: IssueId
+    pull: IssueId
+
+
+@kind("undelivered-result-changed")
+class UndeliveredResultChanged(Fact):
+    """The issue ``item`` has a result that belongs to no pull request yet, or with ``None`` no longer has one."""
+
+    item: IssueId
+    result: CommitResult | None
 
 
 @kind("commit-tested")
@@ -49,32 +76,86 @@ class PinsHeldUp(Fact):
     obstacle: PinObstacle
 
 
-def decide_pin_report(inbound: Inbound, situation: Situation) -> Decision:
-    """Record a runner's report. If no pin makes the tests pass, an agent is to look at the pull request."""
-    if not isinstance(inbound, PinsCalled):
-        return EMPTY_DECISION
-    pull = inbound.item
-    obstacle = inbound.obstacle
-    facts: list[Fact] = []
-    if inbound.result:
-        facts.append(CommitTested(pull, inbound.result))
-    if obstacle:
-        facts.append(PinsHeldUp(pull, obstacle))
-    if obstacle and obstacle.stage is PinStage.FAILS:
-        facts.append(build_retest_request(pull, str(obstacle.at), situation.known, situation.now))
-    return Decision((*facts, TerminalCommandAnswered(())))
+def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
+    """Record what runners report of tests and pins, apart from the end of an attempt."""
+    state = situation.known
+    match inbound:
+        case PinsCalled():
+            return Decision((*_decide_pin_report(inbound, situation), TerminalCommandAnswered(())))
+        case PushAnnounced(issue, result):
+            return Decision((UndeliveredResultChanged(issue, result), TerminalCommandAnswered(())))
+        case AnnouncedPushFound(issue, pull) if found := UNDELIVERED_RESULTS.of(state).get(issue):
+            return Decision(tuple(deliver_result(issue, pull, found, state)))
+        case _:
+            return EMPTY_DECISION
+
+
+def deliver_result(
+    issue: IssueId, pull: IssueId, result: CommitResult, state: State
+) -> Iterator[Fact]:
+    """Yield the facts that store the result of the work on ``issue`` with its pull request."""
+    yield CommitTested(pull, result)
+    if issue in UNDELIVERED_RESULTS.of(state):
+        yield UndeliveredResultChanged(issue, None)
+
+
+def _decide_pin_report(call: PinsCalled, situation: Situation) -> Iterator[Fact]:
+    """Yield the facts of a pin job's report. If no pin makes the tests pass, an agent is to look at the work."""
+    pull = call.item
+    if call.result:
+        yield CommitTested(pull, call.result)
+        yield from _keep_requests_open(pull, call.result, situation.known)
+    if call.obstacle:
+        yield PinsHeldUp(pull, call.obstacle)
+    if call.obstacle and call.obstacle.stage is PinStage.FAILS:
+        yield build_retest_request(pull, str(call.obstacle.at), situation.known, situation.now)
+
+
+def _keep_requests_open(pull: IssueId, result: CommitResult, state: State) -> Iterator[Fact]:
+    """Yield the fact that keeps a commit which moves pins from counting as the answer to a request for changes."""
+    repair = get_repair_state(pull, state)
+    requests = tuple(
+        replace(request, heads=(*request.heads, result.commit))
+        if result.moved_from in request.heads
+        else request
+        for request in repair.requests
+    )
+    if requests != repair.requests:
+        yield RepairNoted(pull, replace(repair, requests=requests))
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
-    if isinstance(inbound, PinsCalled):
+    if isinstance(inbound, PinsCalled | PushAnnounced | AnnouncedPushFound):
         yield make_item_key(inbound.item)
+    if isinstance(inbound, AnnouncedPushFound):
+        yield make_item_key(inbound.pull)
 
 
 def _fold_commit_tested(branch: State, fact: CommitTested, index: Index, now: Instant) -> None:
+    """Store a result in place of an earlier one for its commit, or for another try to move the same pins."""
+    new = fact.result
     tests = get_pull_tests(fact.item, branch)
-    others = (result for result in tests.results if result.commit != fact.result.commit)
-    results = (*others, fact.result)[-MAX_RESULTS_PER_PULL:]
-    PULL_TESTS.put(branch, fact.item, replace(tests, results=results), index)
+    results = [
+        result
+        for result in tests.results
+        if result.commit != new.commit
+        and not (new.moved_from and result.moved_from == new.moved_from)
+    ]
+    results.append(new)
+    if len(results) > MAX_RESULTS_PER_PULL:
+        # Without the last result that needed stand-ins, nothing would hold the merge.
+        last_with_stand_ins = [result for result in results if result.stand_ins][-1:]
+        results.remove(next(result for result in results if result not in last_with_stand_ins))
+    PULL_TESTS.put(branch, fact.item, replace(tests, results=tuple(results)), index)
+
+
+def _fold_undelivered_result(
+    branch: State, fact: UndeliveredResultChanged, index: Index, now: Instant
+) -> None:
+    if fact.result:
+        UNDELIVERED_RESULTS.put(branch, fact.item, fact.result, index)
+    else:
+        UNDELIVERED_RESULTS.drop(branch, fact.item, index)
 
 
 def _fold_pins_held_up(branch: State, fact: PinsHeldUp, index: Index, now: Instant) -> None:
@@ -89,11 +170,33 @@ def _describe_result(fact: CommitTested, log: LogFormatter) -> str:
 
 
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLDS = (FactFold(CommitTested, _fold_commit_tested), FactFold(PinsHeldUp, _fold_pins_held_up))
+FOLDS = (
+    FactFold(CommitTested, _fold_commit_tested),
+    FactFold(PinsHeldUp, _fold_pins_held_up),
+    FactFold(UndeliveredResultChanged, _fold_undelivered_result),
+)
 LOG_DESCRIPTIONS = (
     LogDescription(
         PinsCalled,
         lambda call, log: f"a runner tested {log.format_item(call.item)} without stand-ins",
+    ),
+    LogDescription(
+        PushAnnounced,
+        lambda call, log: (
+            f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}"
+        ),
+    ),
+    LogDescription(
+        AnnouncedPushFound,
+        lambda found, log: (
+            f"{log.format_item(found.pull)} has the commit for {log.format_item(found.item)}"
+        ),
+    ),
+    LogDescription(
+        UndeliveredResultChanged,
+        lambda fact, log: (
+            f"the test result of {log.format_item(fact.item)} {'waits for' if fact.result else 'has'} its pull request"
+        ),
     ),
     LogDescription(CommitTested, _describe_result),
     LogDescription(

@@ -34,7 +34,7 @@ from bot.features.runs.facts import (
 )
 from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.limits import build_budget, has_running_attempt
-from bot.features.runs.pin_facts import CommitTested
+from bot.features.runs.pin_facts import deliver_result
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -348,7 +348,9 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     membership_facts = tuple(
         joint_rules.decide_member_end(call, item, ended.pull, state, situation.now)
     )
-    test_facts = (CommitTested(ended.pull, call.result),) if ended.pull and call.result else ()
+    test_facts = (
+        deliver_result(item, ended.pull, call.result, state) if ended.pull and call.result else ()
+    )
     return claim_decision + Decision((*membership_facts, *test_facts))
 
 

@@ -16,7 +16,8 @@ async def run_checks_on_base(
 ) -> CommandFailure | None:
     """Run the set-up on ``base``, and the tests if ``with_tests``. Return the failure, or ``None`` if it passes.
 
-    Raises Outage, OSError and CannotStart.
+    An earlier pass does not count, since the question is whether the base works now. Raises Outage, OSError and
+    CannotStart.
     """
     fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
     siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)

@@ -178,6 +178,13 @@ class BareClone:
             )
             return await self.read_refs()
 
+    async def list_remote_tags(self, remote: RemoteRepository) -> dict[str, str]:
+        """Return the object of each tag on GitHub, by its ref, without fetching anything."""
+        output = await self._bind_with_credentials(self.unbound_git, remote)(
+            "ls-remote", "--tags", "--refs", "--", remote.clone_url
+        )
+        return {ref: target for target, ref in map(str.split, output.splitlines())}
+
     async def _create_if_missing(self, git: Git) -> None:
         if not self.path.exists():
             temporary_path = self.path.with_suffix(".new")
@@ -217,6 +224,10 @@ class BareClone:
         """Fetch ``branch`` from the working tree at ``tree`` into this clone."""
         remove_file(self.path / f"refs/heads/{branch}.lock")
         await self._fetch_from_tree(git, tree, f"+refs/heads/{branch}:refs/heads/{branch}")
+
+    async def import_commit(self, git: Git, tree: Path, branch: str) -> None:
+        """Fetch the commit of ``branch`` from the working tree at ``tree``, without giving it a ref here."""
+        await self._fetch_from_tree(git, tree, f"refs/heads/{branch}")
 
     async def import_other_refs(self, git: Git, tree: Path, record: WorkspaceRecord) -> None:
         """Fetch the other branches and the stash of a working tree that is about to be removed."""

@@ -29,7 +29,10 @@ class BaseCommit:
     issues: tuple[int, ...] = ()
     """The numbers of the issues whose sibling repositories are put beside the base when it is tested."""
     with_stand_ins: bool = False
-    """Whether the siblings are linked as for these issues, since it is their link that has failed."""
+    """Whether the siblings are linked as for these issues, since it is their link that has failed.
+
+    Only the set-up is tried then, since the base need not pass its tests with their code.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +73,7 @@ class FreshCheckout:
         self.sanitize_git_folder()
         self.tree.moved_submodules = set(await self.tree.read_submodule_heads())
         commit = await self.tree.commit_files(self.target.commit, self.target.commit)
-        await self.clone.import_branch(self.git, self.folder.tree, self.target.branch)
+        await self.clone.import_commit(self.git, self.folder.tree, self.target.branch)
         return commit
 
 

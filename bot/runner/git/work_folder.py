@@ -49,6 +49,11 @@ def is_valid_copy_name(name: str) -> bool:
     return not is_taken and re.fullmatch(r"[\w.-]+", name) is not None
 
 
+def name_test_checkout(number: int) -> str:
+    """Return the name of the fresh checkout in which the work of an issue or a pull request is tested."""
+    return f"{number}t"
+
+
 def _is_real_folder(path: Path) -> bool:
     """Return whether ``path`` is a folder, and not a link to one."""
     return path.is_dir() and not is_link(path)

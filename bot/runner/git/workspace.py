@@ -45,7 +45,7 @@ from bot.runner.git.record import WorkspaceRecord, read_record, write_record
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
-from bot.runner.git.work_folder import Copy, WorkFolder
+from bot.runner.git.work_folder import Copy, WorkFolder, name_test_checkout
 from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
@@ -86,8 +86,6 @@ class Workspace:
         self.ref = record.ref
         self.base = record.remote.default_branch
         self._work_folder = WorkFolder(self._clone, self.ref.number)
-        self.checkout_name = f"{self.ref.number}t"
-        """The name of the fresh checkout in which the work is tested."""
         self._path_stem = self._clone.folder / str(self.ref.number)
         """The path that, with different suffixes, names the files about the workspace.
 
@@ -644,7 +642,7 @@ class Workspace:
             await asyncio.to_thread(remove_tree, trash)
         await asyncio.to_thread(self._work_folder.remove)
         # A runner that was killed during the tests has left their checkout.
-        await asyncio.to_thread(WorkFolder(self._clone, self.checkout_name).remove)
+        await asyncio.to_thread(WorkFolder(self._clone, name_test_checkout(self.ref.number)).remove)
         if ref := await self._clone.archive_branch(self._record):
             self.set_aside_location = self.set_aside_location or f"{ref} of {self._clone.path}"
         remove_file(self._record_file)

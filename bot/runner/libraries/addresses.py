@@ -44,21 +44,21 @@ class GitHost:
         return {name.removesuffix(".git") for text in texts for name in pattern.findall(text)}
 
     def build_redirections(
-        self, served: Mapping[str, str], named: Collection[str]
+        self, served: Mapping[str, str], named: Collection[str], *, has_ssh: bool
     ) -> Iterator[tuple[str, str]]:
         """Yield the settings that make git fetch each of ``served`` from the address that it is mapped to.
 
-        Other repositories are fetched without SSH, for which a workspace has no key.
+        Other repositories are fetched over HTTPS, unless the profile ``has_ssh``: a workspace has no key of its own.
         """
         site = f"{self.scheme}://{self.netloc}/"
         # Git replaces the longest matching start of an address, so `lib` would also catch `lib-docs`.
-        similar = [name for name in named if name.startswith(tuple(served))]
-        addresses = {"": site} | {name: f"{site}{name}" for name in sorted(similar)} | dict(served)
-        spellings = (site, f"ssh://git@{self.netloc}/", f"git@{self.netloc}:")
-        for name, address in addresses.items():
-            for spelling in spellings:
-                if f"{spelling}{name}" != site:
-                    yield f"url.{address}.insteadOf", f"{spelling}{name}"
+        similar = [name for name in {*named, *served} if name.startswith(tuple(served))]
+        for spelling in (site, f"ssh://git@{self.netloc}/", f"git@{self.netloc}:"):
+            direct = spelling if has_ssh else site
+            if direct != spelling:
+                yield f"url.{direct}.insteadOf", spelling
+            for name in sorted(similar):
+                yield f"url.{served.get(name, direct + name)}.insteadOf", spelling + name
         if served:
             yield "protocol.file.allow", "always"
 

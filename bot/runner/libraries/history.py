@@ -46,6 +46,10 @@ class LibraryHistory:
                 newest = commit
         return cls(name, mirror, refs, tip, newest)
 
+    @property
+    def tags(self) -> dict[str, str]:
+        return {ref: target for ref, target in self.refs.items() if ref.startswith(_TAG_PREFIX)}
+
     async def read_library(self) -> Library:
         """Read the library's manifests as they are with the merged work."""
         files = await read_project_files(self.mirror.git, self.merged_commit or self.tip)
@@ -63,11 +67,12 @@ class LibraryHistory:
         return pin.current not in await self._list_tagged_versions(pin)
 
     async def list_targets(self, pin: Pin) -> list[str]:
-        """List the commit or the releases with the merged work that ``pin`` could move to, the oldest first."""
+        """List the commits or the releases with the merged work that ``pin`` could move to, the oldest first."""
         if not self.merged_commit:
             return []
         if pin.kind is PinKind.COMMIT:
-            return [self.merged_commit]
+            # The tip is what stands in once the work is merged, so the tests may need it.
+            return [*dict.fromkeys((self.merged_commit, self.tip))]
         return sort_releases(await self._list_tagged_versions(pin))
 
     async def _list_tagged_versions(self, pin: Pin) -> list[str]:

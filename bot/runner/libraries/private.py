@@ -29,7 +29,7 @@ class GitDependencies:
     served: Mapping[str, ServedCopy] = field(default_factory=dict)
     """The copy for each name that has one."""
 
-    def list_git_settings(self, tree: Path) -> tuple[tuple[str, str], ...]:
+    def list_git_settings(self, tree: Path, *, has_ssh: bool) -> tuple[tuple[str, str], ...]:
         """List the settings with which git finds the dependencies from the working tree ``tree``."""
         if not self.named:
             return ()
@@ -37,7 +37,7 @@ class GitDependencies:
             name: locate_served_copy(tree, copy).with_suffix("").as_uri()
             for name, copy in self.served.items()
         }
-        return tuple(self.host.build_redirections(addresses, self.named))
+        return tuple(self.host.build_redirections(addresses, self.named, has_ssh=has_ssh))
 
     def build_variables(self) -> dict[str, str]:
         """Return the variables that make each toolchain fetch the served repositories with the program git."""

@@ -39,10 +39,11 @@ class Surroundings:
             for path in link.files
             if path.startswith("../")
         )
+        has_ssh = "GIT_SSH_COMMAND" in (*job.profile.environment, *job.profile.variables)
         return replace(
             job,
             link=replace(link, variables={**self.dependencies.build_variables(), **link.variables}),
-            git_settings=self.dependencies.list_git_settings(job.workspace),
+            git_settings=self.dependencies.list_git_settings(job.workspace, has_ssh=has_ssh),
             borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
         )
 

@@ -1,15 +1,10 @@
 """Makes one pull request pass without its stand-ins, or tells the bot what that waits for."""
 
 from dataclasses import dataclass, field, replace
-from typing import Literal
 
-from bot.features.runs.operations import REPORT_PINS
 from bot.features.runs.pin_arguments import (
-    MAX_COMMAND_CHARS,
     PassedTests,
     PinJob,
-    PinTarget,
-    ReportPins,
 )
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
@@ -20,39 +15,56 @@ from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.program import GitFailed
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.record import WorkspaceRecord
+from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.stand_ins import find_pin_for_profile
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
-from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.parts import RunnerParts
 from bot.runner.pins.moving import MergedLibrary, PinCommandFailed, PinMover
-from bot.system.terminal import shell_join
+from bot.runner.pins.reporting import PinReporter
+from bot.runner.pulls import RemoteRepository
 from bot.toolchains.table import find_pin, is_install_command
 from bot.vocabulary import IssueRef, PinKind, PinStage, RepoName
 
 
 @dataclass(slots=True)
-class FailedTries:
-    """The tests that have failed for one head commit. They are not run again while a job waits."""
+class EarlierTries:
+    """What the earlier tries of a job have found for one head commit, so that a job that waits costs little."""
 
     head: str = ""
     fails_unchanged: bool = False
-    targets: set[tuple[str, ...]] = field(default_factory=set)
+    failed_targets: set[tuple[str, ...]] = field(default_factory=set)
     """The combinations of targets with which the tests have failed."""
+    known_tags: list[tuple[RemoteRepository, dict[str, str]]] = field(default_factory=list)
+    """Each library that lacked a release, with the tags that it had then."""
 
 
-async def run_pin_job(parts: RunnerParts, job: PinJob, tries: FailedTries) -> None:
+async def run_pin_job(parts: RunnerParts, job: PinJob, tries: EarlierTries) -> None:
     """Do ``job`` once, unless its pull request no longer needs it. Raises Outage and OSError."""
+    is_waiting = job.stage is PinStage.RELEASE and job.head == tries.head and tries.known_tags
+    if is_waiting and not await _has_new_tags(parts, tries):
+        return
     head = await _fetch_head(parts, job)
     if head is None or head.commit in job.finished_commits:
         return
     if tries.head != head.commit:
         tries.head = head.commit
         tries.fails_unchanged = job.stage is PinStage.RELEASE and job.head == head.commit
-        tries.targets.clear()
+        tries.failed_targets.clear()
+    tries.known_tags.clear()
     await _PinJobRun(parts, job, head, tries).run()
+
+
+async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
+    """Ask git alone, since a wait of hours would use up the rate limit of GitHub's API."""
+    for remote, tags in tries.known_tags:
+        if await parts.workspaces.get_mirror(remote).list_remote_tags(remote) != tags:
+            return True
+    return False
 
 
 async def _fetch_head(parts: RunnerParts, job: PinJob) -> CheckoutTarget | None:
@@ -71,14 +83,14 @@ async def _fetch_head(parts: RunnerParts, job: PinJob) -> CheckoutTarget | None:
         return None
     base_commit = await clone.git("merge-base", commit, refs[ORIGIN_REF_PREFIX + branches.base])
     base = BaseCommit(job.repository, remote, branches.base, base_commit.strip(), job.issues)
-    return CheckoutTarget(f"{job.number}t", branches.head, commit, base)
+    return CheckoutTarget(name_test_checkout(job.number), branches.head, commit, base)
 
 
 class _PinJobRun:
     """One try of a pin job on the commit ``head``."""
 
     def __init__(
-        self, parts: RunnerParts, job: PinJob, head: CheckoutTarget, tries: FailedTries
+        self, parts: RunnerParts, job: PinJob, head: CheckoutTarget, tries: EarlierTries
     ) -> None:
         self._parts = parts
         self._job = job
@@ -87,43 +99,65 @@ class _PinJobRun:
         self._clone = parts.workspaces.get_clone(head.base.remote)
         files = parts.folder.get_issue_files(job.pull_request)
         self._tester = CommitTester(parts, files, files.log)
+        self._reporter = PinReporter(parts, job, head.commit)
         self._all_siblings: list[Sibling] = []
 
     async def run(self) -> None:
         try:
             await self._pass_or_move_pins()
         except PinCommandFailed as failure:
-            await self._report_obstacle("fault", command=failure.command)
+            await self._reporter.report_obstacle("fault", command=failure.command)
         except CannotStart as error:
             add_to_log(self._tester.log, str(error))
-            await self._report_obstacle("fault", command=error.program or self._parts.profile.name)
+            await self._reporter.report_obstacle(
+                "fault", command=error.program or self._parts.profile.name
+            )
         except SigningFailed as error:
             add_to_log(self._tester.log, str(error))
-            await self._report_obstacle("fault", command="git commit -S")
+            await self._reporter.report_obstacle("fault", command="git commit -S")
 
     async def _pass_or_move_pins(self) -> None:
         job = self._job
         fetcher = SiblingFetcher(self._parts, job.repository, is_quiet=True)
         self._all_siblings = await fetcher.fetch(job.issues)
         libraries = await self._fetch_libraries()
-        if not (self._tries.fails_unchanged or await self._pins_unmerged_commit(libraries)):
+        if not (self._tries.fails_unchanged or await self._has_pin_to_unmerged_commit(libraries)):
             if passed := await self._test(self._head.commit):
-                await self._report_pass(passed)
+                await self._reporter.report_unchanged_pass(passed)
                 return
             if not await self._passes_with_stand_ins():
-                await self._report_obstacle("fails")
+                await self._report_failing_tests()
                 return
             self._tries.fails_unchanged = True
         outdated = [row for row in libraries if await row.is_pin_outdated(row.pin)]
         if not outdated and (accepted := await self._accept_untestable(self._head.commit)):
-            await self._report_pass(accepted)
+            await self._reporter.report_unchanged_pass(accepted)
             return
         self._require_pin_commands(outdated)
         candidates = [(library, await library.list_targets()) for library in outdated]
         if await self._try_targets([pair for pair in candidates if pair[1]]):
             return
-        unreleased = tuple(library.id for library, targets in candidates if not targets)
-        await self._report_obstacle("release" if unreleased else "fails", unreleased=unreleased)
+        unreleased = [library for library, targets in candidates if not targets]
+        if not unreleased:
+            await self._report_failing_tests()
+            return
+        await self._reporter.report_obstacle(
+            "release", unreleased=tuple(row.id for row in unreleased)
+        )
+        self._tries.known_tags = [(row.remote, row.history.tags) for row in unreleased]
+
+    async def _report_failing_tests(self) -> None:
+        """Report that no pin makes the tests pass. Raises PinCommandFailed if those of the base fail too.
+
+        The cause may then be this process, which may lack a variable that the runner had.
+        """
+        if not self._parts.profile.tests_first and (
+            failure := await run_checks_on_base(
+                self._parts, self._head.base, self._tester.log, with_tests=True
+            )
+        ):
+            raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))
+        await self._reporter.report_obstacle("fails")
 
     @property
     def _siblings(self) -> list[Sibling]:
@@ -146,7 +180,7 @@ class _PinJobRun:
             history = await LibraryHistory.fetch(parts, row.repository, remote, row.pull_requests)
             library = await history.read_library()
             if pin := find_pin_for_profile(parts.profile, self._job.repository, files, library):
-                libraries.append(MergedLibrary(row.id, history, library, pin, row.release))
+                libraries.append(MergedLibrary(row.id, remote, history, library, pin, row.release))
 
         def count_pinned_others(merged: MergedLibrary) -> int:
             others = (other.library for other in libraries if other is not merged)
@@ -154,7 +188,7 @@ class _PinJobRun:
 
         return sorted(libraries, key=count_pinned_others, reverse=True)
 
-    async def _pins_unmerged_commit(self, libraries: list[MergedLibrary]) -> bool:
+    async def _has_pin_to_unmerged_commit(self, libraries: list[MergedLibrary]) -> bool:
         """Return whether the pull request has moved a pin to a commit that the library's default branch lacks.
 
         Its tests may pass, but only as long as GitHub keeps that commit.
@@ -235,9 +269,7 @@ class _PinJobRun:
             if commands == () or not (commands or library.pin.toolchain):
                 advice = f"Move the pin of {library.pin.package} yourself, or give the profile {profile.name} a `pin`."
                 add_to_log(self._tester.log, advice)
-                raise PinCommandFailed(
-                    shell_join(profile.test_commands_for(self._job.repository)[0])
-                )
+                raise PinCommandFailed("")
 
     async def _try_targets(self, candidates: list[tuple[MergedLibrary, list[str]]]) -> bool:
         """Move the pins to their first targets, then to their next ones, until the tests pass and that is pushed.
@@ -251,13 +283,13 @@ class _PinJobRun:
             ]
             key = tuple(target for _, target in chosen)
             try:
-                if key not in self._tries.targets and await self._move_test_and_push(chosen):
+                if key not in self._tries.failed_targets and await self._move_test_and_push(chosen):
                     return True
             except PinCommandFailed as error:  # A tag may be for a release that failed.
                 failure = error
             else:
                 failure = None
-                self._tries.targets.add(key)
+                self._tries.failed_targets.add(key)
         if failure:
             raise failure
         return False
@@ -278,9 +310,8 @@ class _PinJobRun:
         if passed is None:
             return False
         # The bot must know the commit first, or it would take it for somebody's new work and stop the merge.
-        if await self._report(passed=passed, moved=tuple(moved)) and await self._push(commit):
-            pins = ", ".join(f"{pin.package} to {pin.target}" for pin in moved)
-            self._tell_user(f"has a new commit {commit[:7]}, which moves the pin of {pins}.")
+        if await self._reporter.report_pass(passed, moved) and await self._push(commit):
+            self._reporter.announce_push(commit, moved)
         return True
 
     async def _push(self, commit: str) -> bool:
@@ -290,50 +321,9 @@ class _PinJobRun:
         record = WorkspaceRecord(pull, head.base.remote, head.branch, pushed=head.commit)
         try:
             await self._clone.push(self._parts.workspaces.git, record, commit)
-        except PushRejected as rejection:
-            if rejection.is_stale:
+        except GitFailed as failure:
+            if isinstance(failure, PushRejected) and failure.is_stale:
                 return False
-            add_to_log(self._tester.log, self._parts.gather_secrets().mask(str(rejection)))
+            add_to_log(self._tester.log, self._parts.gather_secrets().mask(str(failure)))
             raise PinCommandFailed("git push") from None
         return True
-
-    async def _report_pass(self, passed: PassedTests) -> None:
-        if await self._report(passed=passed):
-            self._tell_user("needs no newer pin.")
-
-    async def _report(self, *, passed: PassedTests, moved: tuple[PinTarget, ...] = ()) -> bool:
-        """Report a result, and return whether the bot still wants it."""
-        name = self._parts.profile.name
-        report = ReportPins(name, self._job.pull_request, self._head.commit, passed, moved)
-        is_taken = await self._parts.bot.call_if_offered(REPORT_PINS, report)
-        return bool(is_taken)
-
-    async def _report_obstacle(
-        self,
-        obstacle: Literal["release", "fault", "fails"],
-        *,
-        unreleased: tuple[int, ...] = (),
-        command: str = "",
-    ) -> None:
-        job = self._job
-        report = ReportPins(
-            profile=self._parts.profile.name,
-            pull_request=job.pull_request,
-            head=self._head.commit,
-            obstacle=obstacle,
-            unreleased=unreleased,
-            command=command[:MAX_COMMAND_CHARS],
-        )
-        if not await self._parts.bot.call_if_offered(REPORT_PINS, report) or obstacle == job.stage:
-            return
-        libraries = ", ".join(row.repository for row in job.libraries if row.id in unreleased)
-        logs = f"`ecos run logs '{job.pull_request}'`"
-        words = {
-            "release": f"waits for you: release {libraries}.",
-            "fault": f"waits for its pin, since `{command}` fails ({logs}).",
-            "fails": f"fails its tests with the merged work of its libraries ({logs}).",
-        }
-        self._tell_user(words[obstacle])
-
-    def _tell_user(self, words: str) -> None:
-        self._parts.report(RunnerEvent(event="notice", detail=f"{self._job.pull_request} {words}"))

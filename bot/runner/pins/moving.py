@@ -15,12 +15,16 @@ from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import fill_placeholders, find_pin_for_profile
 from bot.runner.libraries.surroundings import gather_surroundings
+from bot.runner.pulls import RemoteRepository
 from bot.toolchains.table import get_toolchain
 from bot.toolchains.toolchain import Library, Pin, PinMove, ProjectFiles
 
 
 class PinCommandFailed(Exception):
-    """A command has failed for a reason outside the pull request's work. The log says why."""
+    """A command has failed for a reason outside the pull request's work. The log says why.
+
+    ``command`` is empty if ecos has none for the pin.
+    """
 
     def __init__(self, command: str) -> None:
         super().__init__(command)
@@ -32,6 +36,7 @@ class MergedLibrary:
     """A library that stood in, and that the pull request pins."""
 
     id: int
+    remote: RemoteRepository
     history: LibraryHistory
     library: Library
     pin: Pin
@@ -39,7 +44,7 @@ class MergedLibrary:
     """The version that a person has named, if any."""
 
     async def list_targets(self) -> list[str]:
-        """List the versions or the commit to try, in order: the first two with the merged work, and the newest."""
+        """List the versions or the commits to try, in order: the first two with the merged work, and the newest."""
         if self.named_release:
             return [self.named_release]
         targets = await self.history.list_targets(self.pin)
@@ -76,11 +81,11 @@ class PinMover:
             if pin is None or not await library.is_pin_outdated(pin):
                 continue  # The new version of another library has brought it along.
             move = self._plan_move(files, pin, target, library.history.merged_commit)
-            checkout = replace(self.head, branch=f"pins/{self.head.name}", commit=commit)
+            checkout = replace(self.head, commit=commit)
             async with self.tester.check_out(checkout, surroundings) as (fresh, job):
                 await asyncio.to_thread(fresh.write_manifests, move.edits)
                 ending = await supervise.run_commands(job, "the pin command", move.commands)
-                command = job.format_for_people(ending.command)
+                command = job.format_for_people(ending.command or ("git", "commit"))
                 if ending.kind != "exited":
                     raise PinCommandFailed(command)
                 commit = await fresh.commit_changes()

@@ -9,7 +9,7 @@ from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.features.runs.pin_arguments import PinJob
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pins.job import FailedTries, run_pin_job
+from bot.runner.pins.job import EarlierTries, run_pin_job
 from bot.vocabulary import PinStage
 
 MIN_PAUSE_SECONDS = 5.0
@@ -30,7 +30,16 @@ class _JobHistory:
     repeats: int = 0
     """How often in a row the job was the same after a try."""
     has_reported_outage: bool = False
-    failed: FailedTries = field(default_factory=FailedTries)
+    tries: EarlierTries = field(default_factory=EarlierTries)
+
+    def is_renewed_by(self, job: PinJob) -> bool:
+        """Return whether ``job`` is for another commit than the last try, or a person has asked for it again."""
+        was_due = (self.job.stage, self.job.head, self.job.libraries) == (
+            job.stage,
+            job.head,
+            job.libraries,
+        )
+        return job.stage is PinStage.DUE and not was_due
 
 
 class PinWatcher:
@@ -47,7 +56,7 @@ class PinWatcher:
 
     def _is_due(self, job: PinJob) -> bool:
         history = self._histories.get(job.pull_request)
-        if history is None or (job.stage is PinStage.DUE and job != history.job):
+        if history is None or history.is_renewed_by(job):
             return True
         if job.stage is PinStage.RELEASE:
             pause = MIN_PAUSE_SECONDS if job.is_awaited else UNHURRIED_PAUSE_SECONDS
@@ -58,13 +67,15 @@ class PinWatcher:
     async def try_job(self, parts: RunnerParts, job: PinJob) -> None:
         """Try ``job`` once, unless another process is at it. An outage is reported, and not raised."""
         history = self._histories.get(job.pull_request)
-        if history is None or (job.stage is PinStage.DUE and job != history.job):
+        if history is None or history.is_renewed_by(job):
             history = self._histories[job.pull_request] = _JobHistory(job)
         try:
-            if lock := parts.folder.get_issue_files(job.pull_request).try_lock():
+            files = parts.folder.get_issue_files(job.pull_request)
+            if lock := files.try_lock():
                 with closing(lock):
-                    await run_pin_job(parts, job, history.failed)
-                is_repeated = job == history.job and job.stage is not PinStage.RELEASE
+                    await run_pin_job(parts, job, history.tries)
+                    files.remove()
+                is_repeated = job.stage is history.job.stage and job.stage is not PinStage.RELEASE
                 history.repeats = history.repeats + 1 if is_repeated else 0
         except (Outage, OSError) as error:
             history.repeats += 1

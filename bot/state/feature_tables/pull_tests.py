@@ -5,16 +5,16 @@ request must pass without it before it is merged. ``features/runs`` writes the t
 """
 
 from bot.frozen import dataclass
-from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin
+from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, is_awaiting_merge
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId, PinStage, RepoId, TextId
+from bot.vocabulary import Index, Instant, IssueId, ItemState, PinStage, RepoId, TextId
 
 MAX_RESULTS_PER_PULL = 200
 
 
 @dataclass(frozen=True, slots=True)
-class StandIn:
+class UsedStandIn:
     """A library whose code took the place of a pinned package."""
 
     pin: LibraryPin
@@ -38,7 +38,7 @@ class CommitResult:
     profile: str
     siblings: tuple[tuple[RepoId, str], ...] = ()
     """The repositories that lay beside the checkout, each with its commit."""
-    stand_ins: tuple[StandIn, ...] = ()
+    stand_ins: tuple[UsedStandIn, ...] = ()
     only_in_workspace: bool = False
     """Whether the tests passed only in the agent's workspace, since even the base fails in a fresh checkout."""
     moved_from: str = ""
@@ -69,6 +69,11 @@ class PullTests:
 
 PULL_TESTS = FeatureTable("pull-tests", IssueId, PullTests)
 """The test results of each pull request. The runners of earlier releases report none."""
+UNDELIVERED_RESULTS = FeatureTable("undelivered-results", IssueId, CommitResult)
+"""For an issue, the result with stand-ins of the commit that its runner was about to push.
+
+The runner may never report the end of that attempt, although the commit reaches a pull request.
+"""
 
 
 def get_pull_tests(pull: IssueId, state: State) -> PullTests:
@@ -92,7 +97,7 @@ def find_result_with_stand_ins(pull: IssueId, head: str, state: State) -> Commit
     return next((result for result in newest_first if result.stand_ins), None)
 
 
-def list_stand_ins(pull: IssueId, head: str, state: State) -> tuple[StandIn, ...]:
+def list_stand_ins(pull: IssueId, head: str, state: State) -> tuple[UsedStandIn, ...]:
     """List the stand-ins without which ``head`` has not passed yet."""
     result = find_result_with_stand_ins(pull, head, state)
     return result.stand_ins if result else ()
@@ -117,7 +122,10 @@ def find_pin_stage(pull: IssueId, head: str, state: State) -> PinStage | None:
     if not stand_ins:
         return None
     needed_pulls = (state.items.get(needed) for stand_in in stand_ins for needed in stand_in.pulls)
-    if any(needed is None or needed.is_open_pull for needed in needed_pulls):
+    needed_states = {needed.state if needed else ItemState.OPEN for needed in needed_pulls}
+    # After a rejection, only a person's request says that the work is wanted all the same.
+    is_rejected = ItemState.CLOSED in needed_states and not is_awaiting_merge(pull, state)
+    if is_rejected or ItemState.OPEN in needed_states:
         return PinStage.UNMERGED
     obstacle = find_pin_obstacle(pull, head, state)
     return obstacle.stage if obstacle else PinStage.DUE

@@ -17,7 +17,7 @@ from tests.runner.git.origin import (
 
 pytestmark = pytest.mark.anyio
 
-SIBLING = Path("/work/7/w1/lib")
+SIBLING = Path("/runner/7/w1/lib")
 PATH_DEPENDENCY = '{"dependencies": {"lib": "file:../lib"}}'
 
 
@@ -29,7 +29,7 @@ PATH_DEPENDENCY = '{"dependencies": {"lib": "file:../lib"}}'
         ("web/package.json", '"lib": "link:../../lib/core"', True),
         ("pyproject.toml", 'lib = { path = "./../Lib/" }', True),
         ("pyproject.toml", '"lib @ file:///${PROJECT_ROOT}/../lib"', True),
-        ("requirements.txt", "-e file:///work/7/w1/lib", True),
+        ("requirements.txt", "-e file:///runner/7/w1/lib", True),
         ("go.mod", "replace example.org/lib => ../lib", True),
         (".cargo/config.toml", 'paths = ["../lib"]', True),
         ("web/package.json", PATH_DEPENDENCY, False),

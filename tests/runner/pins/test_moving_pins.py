@@ -1,17 +1,21 @@
 """Once a library is merged, the pull request that pins it must pass without the stand-in before it is merged."""
 
+import json
+
 import pytest
 
 from bot.cli.agents.local_pins import LocalPinJobs
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import NamedRelease
 from bot.features.runs.operations import PIN_JOBS, REPORT_PINS
 from bot.features.runs.pin_arguments import ListPinJobs, PassedTests, PinTarget, ReportPins
+from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
+from bot.runner import judge
 from bot.vocabulary import RepoName
-from tests.runner.git.origin import commit_files, run_git_command
+from tests.runner.git.origin import commit_files, run_git_command, write_files
 from tests.runner.pins.harness import (
     APP_ISSUE,
     APP_PULL,
@@ -83,6 +87,85 @@ async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(su
 
     await plan.skip_minutes(2)
     assert (await plan.find_request_row()).stage == "new-commit"
+
+
+async def test_pull_request_whose_attempt_never_reported_it_still_gets_its_pin(
+    submodule, monkeypatch
+):
+    plan = submodule
+    open_pull = judge.open_or_update_pull
+
+    async def lose_answer(parts, job, *arguments):
+        pull = await open_pull(parts, job, *arguments)
+        if job.item == APP_ISSUE:
+            raise Outage("the answer was lost")
+        return pull
+
+    monkeypatch.setattr(judge, "open_or_update_pull", lose_answer)
+    assert await plan.run_once() == ["pull-request", "push-failed"]
+
+    listed = await plan.request_merge()
+
+    assert [bool(row.pins) for row in listed.pulls] == [False, True]
+
+
+@pytest.mark.long
+async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):
+    plan = submodule
+    await plan.run_once()
+    await plan.request_merge()
+    await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
+    plan.lab.git.rules = PushRules(protected_branches=(plan.get_branch().ref.name,))
+
+    for _ in range(2):
+        await plan.run_once()
+        await plan.skip_minutes(1)
+
+    assert "since `git push` fails" in (await plan.find_request_row()).note
+    [job] = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
+    assert len(job.finished_commits) == 1
+
+
+@pytest.mark.long
+async def test_git_pin_moves_past_the_merged_commit_if_the_work_needs_a_later_one(tmp_path):
+    async with open_pinned_plan(tmp_path, SubmoduleKit, together=False) as plan:
+        plan.lab.scripts.set(APP_ISSUE, Step(write={"test.py": "from lib import later\n"}))
+        await plan.run_once()
+        await plan.merge_library_by_hand()
+        later = await plan.push("api", {"later.py": ""})
+
+        await plan.run_once()
+        await plan.run_once()
+
+        assert plan.run_git("web", "rev-parse", f"{plan.get_branch().head}:lib") == later
+
+
+@pytest.mark.long
+async def test_commit_that_moves_a_pin_does_not_answer_a_request_for_changes(tmp_path):
+    async with open_pinned_plan(tmp_path, VersionFileKit, together=False) as plan:
+        plan.machine.configure(link=VersionFileKit.link, pin=VersionFileKit.pin)
+        await plan.run_once()
+        await plan.merge_library_by_hand()
+        await plan.run_once()
+        plan.lab.comment(APP_PULL, "/ecos repair round it")
+        await plan.release()
+
+        await plan.run_once(daily_attempts=2)
+        assert read_app_file(plan, "version") == "1.1.0"
+        await plan.run_once(daily_attempts=3)
+
+        assert "round it" in plan.read_prompts()[-1]
+
+
+@pytest.mark.long
+async def test_rejected_library_starts_no_pin_job(submodule):
+    plan = submodule
+    await plan.run_once()
+
+    plan.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 3))
+    await plan.lab.stage.rest()
+
+    assert await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs()) == ()
 
 
 @pytest.mark.long
@@ -244,11 +327,13 @@ async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(releas
     plan = released
     await plan.release()
     environment = plan.lab.environment() | {"XDG_STATE_HOME": str(tmp_path / "elsewhere")}
+    environment["XDG_CONFIG_HOME"] = str(tmp_path)
+    profile = {"command": ["false"], "test": ["false"], "pin": VersionFileKit.pin}
+    write_files(tmp_path, {"ecos/profiles.yml": json.dumps({PROFILE: profile})})
     told = []
 
     jobs = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
     await LocalPinJobs(environment, told.append).try_due(jobs)
 
-    [sentence] = told
-    assert f"wait for a runner of {PROFILE}: none has run in" in sentence
+    assert told == []
     assert plan.list_app_subjects() == ["Show the half"]

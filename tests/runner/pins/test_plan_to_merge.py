@@ -9,7 +9,7 @@ from bot.lab.runs.lab import PROFILE
 from bot.vocabulary import PinKind
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL, PLAN, open_pinned_plan
 from tests.toolchains.kits.cargo import CargoGitKit, CargoKit
-from tests.toolchains.kits.go import GoCommitKit, GoKit
+from tests.toolchains.kits.go import GoKit
 from tests.toolchains.kits.npm import NpmGitKit, NpmKit
 from tests.toolchains.kits.pip import PipGitKit, PipKit
 from tests.toolchains.kits.pnpm import PnpmGitKit, PnpmKit
@@ -27,7 +27,6 @@ LONG_KITS = [
     PnpmKit,
     PnpmGitKit,
     GoKit,
-    GoCommitKit,
     CargoKit,
     CargoGitKit,
     SubmoduleKit,

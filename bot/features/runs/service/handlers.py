@@ -230,6 +230,10 @@ class RunService:
                 caller, booking
             ):
                 await self._runner_calls.submit(call)
+            if params.passed:
+                await pins.record_announced_push(
+                    self._runner_calls, caller, booking.item, params.passed
+                )
             if not params.text_digest:
                 # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
                 await self._stale_work.wait_until_fresh(

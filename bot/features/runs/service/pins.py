@@ -6,16 +6,18 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.runs import pin_arguments as types
-from bot.features.runs.pin_facts import PinsCalled
+from bot.features.runs.pin_facts import PinsCalled, PushAnnounced
+from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.starting import get_item_language
 from bot.frozen import replace
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.merges import LibraryPin, find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.pull_tests import (
+    UNDELIVERED_RESULTS,
     CommitResult,
     MovedPin,
     PinObstacle,
-    StandIn,
+    UsedStandIn,
     find_pin_obstacle,
     find_pin_stage,
     find_result_with_stand_ins,
@@ -41,13 +43,22 @@ def build_commit_result(passed: types.PassedTests, caller: Caller) -> CommitResu
     )
 
 
-def _build_stand_in(sibling: types.SiblingCommit) -> StandIn | None:
+def _build_stand_in(sibling: types.SiblingCommit) -> UsedStandIn | None:
     package = sibling.stands_in_for
     if package is None:
         return None
     repo = RepoId(sibling.id)
     pin = LibraryPin(repo, package.toolchain, package.package, package.kind)
-    return StandIn(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))
+    return UsedStandIn(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))
+
+
+async def record_announced_push(
+    calls: RunnerCalls, caller: Caller, issue: IssueId, passed: types.PassedTests
+) -> None:
+    """Record the result of a commit before its runner pushes it. Raises Outage."""
+    result = build_commit_result(passed, caller)
+    if UNDELIVERED_RESULTS.of(caller.state).get(issue) != result:
+        await calls.submit(PushAnnounced(issue, result))
 
 
 def list_pin_jobs(caller: Caller, profile: str) -> Iterator[types.PinJob]:

@@ -3,10 +3,11 @@
 from bot.api.calls import Calls
 from bot.errors import Outage, RequestParked
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
+from bot.features.runs.pin_facts import PushAnnounced
 from bot.record.text import Text
 from bot.vocabulary import IssueId, RepoId
 
-RunnerCall = StartCalled | BeatCalled | EndCalled | BaseCalled
+RunnerCall = StartCalled | BeatCalled | EndCalled | BaseCalled | PushAnnounced
 _CallKey = tuple[type[RunnerCall], IssueId | RepoId]
 
 
