@@ -54,6 +54,7 @@ def test_split_preserves_code_and_symbols_in_issue_titles() -> None:
         'Serve /health if a < b, and say "ok" -> done',
         "`/ecos split` in the manual",
         "Return `Vec<T>`s",
+        "Read the age of a cookie with `age`",
     ]
     changed = {
         "Pin @types/jest, ask @rita": "Pin `@types/jest`, ask rita",

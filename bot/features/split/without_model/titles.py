@@ -1,6 +1,7 @@
 """Renders text from a plan safely as the title of an issue, or as a line of its body. Pure."""
 
 import re
+from dataclasses import dataclass
 from itertools import pairwise
 
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
@@ -24,6 +25,13 @@ _MARKUP_IN_BODY = compile_lazily(
     rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?\w+;|\b_|^[>#\[]"
 )
 """Matches the words to escape in a body, where a word could also be a command or Markdown, or create a link."""
+
+
+@dataclass(frozen=True)
+class _CodeSpan:
+    code: str
+    repeats_before: int
+    """How often the prose since the previous span has the same words."""
 
 
 def render_title(
@@ -61,17 +69,29 @@ def _shorten_title_to_fit(
     return next(title for title in titles if len(title) <= limit)
 
 
-def _find_code_spans(line: SourceExcerpt, source: str) -> list[str]:
-    return [span[2].strip() for span in _CODE_SPAN.finditer(source, line.start, line.end)]
+def _find_code_spans(line: SourceExcerpt, source: str) -> list[_CodeSpan]:
+    spans = []
+    prose_start = line.start
+    for span in _CODE_SPAN.finditer(source, line.start, line.end):
+        if code := span[2].strip():
+            prose = source[prose_start : span.start()]
+            spans.append(_CodeSpan(code, len(_find_whole_words(code, prose))))
+        prose_start = span.end()
+    return spans
 
 
-def _restore_code_spans(words: str, spans: list[str], markup: re.Pattern[str]) -> str:
+def _find_whole_words(wanted: str, text: str) -> list[re.Match[str]]:
+    return list(re.finditer(rf"(?<!\w(?=\w)){re.escape(wanted)}(?!(?<=\w)\w)", text))
+
+
+def _restore_code_spans(words: str, spans: list[_CodeSpan], markup: re.Pattern[str]) -> str:
     """Put back the backticks that ``words`` lost around ``spans``, and escape the prose between them."""
     parts: list[str] = []
-    for span in filter(None, spans):
-        if span_match := re.search(rf"(?<!\w(?=\w)){re.escape(span)}(?!(?<=\w)\w)", words):
-            parts += _escape_prose(words[: span_match.start()], markup), format_inline_code(span)
-            words = words[span_match.end() :]
+    for span in spans:
+        # There are fewer places than in the source if a link's address had the same words.
+        if places := _find_whole_words(span.code, words)[: span.repeats_before + 1]:
+            prose, words = words[: places[-1].start()], words[places[-1].end() :]
+            parts += _escape_prose(prose, markup), format_inline_code(span.code)
     parts.append(_escape_prose(words, markup))
     # Two spans of code that touch would be read as one.
     return "".join(
