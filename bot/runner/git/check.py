@@ -12,14 +12,13 @@ from bot.runner.git.diff import FileChange, read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, sanitize_message
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import SERVED_ADDRESS_PATTERN
-from bot.runner.git.sibling_paths import find_named_siblings
+from bot.runner.git.sibling_paths import find_named_siblings, is_dependency_file
 from bot.text.credential_files import (
     is_credential_file_name,
     is_example_file_name,
     starts_with_private_key_header,
 )
 from bot.text.secrets import SecretScanner
-from bot.toolchains.table import is_manifest
 
 MEBIBYTE = 2**20
 MAX_FILE_BYTES = 50 * MEBIBYTE
@@ -89,7 +88,7 @@ async def check_changes(
     ``workspace_findings`` are the problems that only the workspace shows.
     """
     diffs = list(diffs_by_parent.values())
-    if rules.siblings and any(map(is_manifest, diffs[0])):
+    if rules.siblings and any(map(is_dependency_file, diffs[0])):
         rules = await _exempt_known_siblings(git, diffs_by_parent, rules)
     changed_files = [
         [diff[path] for diff in diffs]
@@ -119,7 +118,8 @@ async def _exempt_known_siblings(
     """Return ``rules`` without the siblings to which a manifest on GitHub has a path already."""
     siblings = set(rules.siblings)
     for parent in parents:
-        for path, text in (await read_project_files(git, parent)).texts.items():
+        files = await read_project_files(git, parent, is_dependency_file)
+        for path, text in files.texts.items():
             siblings -= find_named_siblings(path, text, siblings)
     return replace(rules, siblings=tuple(siblings))
 
@@ -221,7 +221,7 @@ def _check_local_paths(
     had_address = any(map(SERVED_ADDRESS_PATTERN.search, earlier_texts))
     if SERVED_ADDRESS_PATTERN.search(text) and not had_address:
         return PathProblem.SERVED_ADDRESS
-    is_checked = rules.siblings and is_manifest(path) and not rules.is_allowed(path)
+    is_checked = rules.siblings and is_dependency_file(path) and not rules.is_allowed(path)
     if is_checked and find_named_siblings(path, text, rules.siblings):
         return PathProblem.SIBLING_PATH
     return None

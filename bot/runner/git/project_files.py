@@ -1,5 +1,7 @@
 """Reads the files of a commit that the table of toolchains knows."""
 
+from collections.abc import Callable
+
 from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents
 from bot.runner.git.program import Git, split_nul_separated
 from bot.toolchains.encoding import decode_manifest
@@ -10,7 +12,9 @@ MAX_MANIFESTS = 500
 """The largest number of manifests that are read of one commit. Those nearest to the root come first."""
 
 
-async def read_project_files(git: Git, commit: str) -> ProjectFiles:
+async def read_project_files(
+    git: Git, commit: str, is_wanted: Callable[[str], bool] = is_manifest
+) -> ProjectFiles:
     """Read the names in the root of ``commit``, its manifests and lock files, and its submodules. Raises Outage."""
     names = set()
     manifest_ids = {}
@@ -21,7 +25,7 @@ async def read_project_files(git: Git, commit: str) -> ProjectFiles:
         names.add(path.partition("/")[0])
         if mode == SUBMODULE_MODE:
             submodules[path] = object_id
-        elif mode.startswith("100") and is_manifest(path):
+        elif mode.startswith("100") and is_wanted(path):
             manifest_ids[path] = object_id
     paths = sorted(manifest_ids, key=lambda path: path.count("/"))[:MAX_MANIFESTS]
     contents = (

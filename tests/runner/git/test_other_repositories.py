@@ -32,6 +32,13 @@ PATH_DEPENDENCY = '{"dependencies": {"lib": "file:../lib"}}'
         ("requirements.txt", "-e file:///runner/7/w1/lib", True),
         ("go.mod", "replace example.org/lib => ../lib", True),
         (".cargo/config.toml", 'paths = ["../lib"]', True),
+        ("package.json", '{"dependencies": {"lib": "file://../lib"}}', True),
+        ("requirements.txt", "-e../lib#egg=lib", True),
+        ("pyproject.toml", 'dependencies = ["a @ git+https://a.test#b", "lib @ ../lib"]', True),
+        ("pyproject.toml", 'lib = "1" # lib = { path = "../lib" }', False),
+        ("go.mod", "// replace example.org/lib => ../lib", False),
+        ("requirements.txt", "lib\r\n# -e ../lib\r\n", False),
+        ("package.json", '{"scripts": {"build": "cd src && tsc --outDir ../lib"}}', False),
         ("web/package.json", PATH_DEPENDENCY, False),
         ("package.json", '"lib": "file:../lib-docs"', False),
         ("package.json", '"lib": "file:vendor/../lib"', False),
@@ -46,10 +53,12 @@ def test_path_in_a_manifest_names_a_sibling_only_if_it_leads_there(path, text, i
     ("on_base", "allowed", "is_refused"),
     [
         ({}, (), True),
-        ({}, ("package-lock.json",), False),
+        ({}, ("package-lock.json", "*.lock"), False),
         ({"package.json": PATH_DEPENDENCY}, (), False),
+        ({"requirements.txt": "# -e ../lib\n"}, (), True),
+        ({"Gemfile": 'gem "lib", path: "../lib"\n'}, (), False),
     ],
-    ids=["new", "allowed", "always-there"],
+    ids=["new", "allowed", "always-there", "only-in-a-comment", "in-another-toolchain"],
 )
 async def test_new_path_to_a_sibling_is_refused_unless_allowed_or_known(
     tmp_path, on_base, allowed, is_refused
@@ -60,12 +69,13 @@ async def test_new_path_to_a_sibling_is_refused_unless_allowed_or_known(
     await work.place_siblings(
         [Copy("lib", origin.runner().get_clone(work.remote), work.base_commit)]
     )
-    write_files(work.path, {"package-lock.json": PATH_DEPENDENCY, "README.md": "See ../lib\n"})
+    lock_files = dict.fromkeys(("package-lock.json", "composer.lock"), PATH_DEPENDENCY)
+    write_files(work.path, lock_files | {"README.md": "See ../lib\n"})
 
     changes = await work.collect_changes()
 
     assert changes.findings == (
-        {"package-lock.json": PathProblem.SIBLING_PATH} if is_refused else {}
+        dict.fromkeys(lock_files, PathProblem.SIBLING_PATH) if is_refused else {}
     )
 
 
