@@ -1,13 +1,24 @@
 """Reads values from a parsed JSON, YAML or TOML file, in which each value may have any type."""
 
+import tomllib
 from collections.abc import Collection, Mapping
 
 Table = Mapping[str, object]
 """An object or table whose values have not been checked."""
 
 
-def as_table(value: object) -> Table:
-    """Return ``value`` if it is a table, and else an empty one."""
+def parse_toml(text: str) -> Table:
+    """Return the tables of a TOML file. A malformed file has none."""
+    try:
+        return tomllib.loads(text.removeprefix("\ufeff"))
+    except (ValueError, RecursionError):
+        return {}
+
+
+def as_table(value: object, *keys: str) -> Table:
+    """Return ``value``, or what ``keys`` lead to from it, if that is a table, and else an empty one."""
+    for key in keys:
+        value = as_table(value).get(key)
     return value if isinstance(value, dict) else {}
 
 

@@ -4,10 +4,9 @@ import json
 import re
 from collections.abc import Collection
 
-from bot.toolchains.cargo.manifest import parse_toml
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, changes_only_needed
-from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys, parse_toml
 
 _DEFAULT_REGISTRY = "registry+https://github.com/rust-lang/crates.io-index"
 

@@ -1,13 +1,12 @@
 """Reads and edits ``Cargo.toml``."""
 
 import re
-import tomllib
 from collections.abc import Collection, Iterator
 from copy import deepcopy
 from dataclasses import dataclass
 
 from bot.toolchains.git_addresses import GitAddress, is_commit_id, parse_git_address
-from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys
+from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_toml
 
 _SECTIONS = ("dependencies", "dev-dependencies", "build-dependencies")
 _REFERENCE_KEYS = ("rev", "tag", "branch")
@@ -42,14 +41,6 @@ class Declaration:
     @property
     def is_from_registry(self) -> bool:
         return "version" in self.settings and not self.settings.keys() & {"git", "path"}
-
-
-def parse_toml(text: str) -> Table:
-    """Return the tables of a TOML file. A malformed file has none."""
-    try:
-        return tomllib.loads(text.removeprefix("\ufeff"))
-    except (ValueError, RecursionError):
-        return {}
 
 
 def list_declarations(manifest: Table) -> list[Declaration]:

@@ -17,7 +17,6 @@ from bot.toolchains.cargo.manifest import (
     list_declarations,
     move_declaration,
     moves_only_in_manifest,
-    parse_toml,
 )
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
@@ -33,7 +32,7 @@ from bot.toolchains.toolchain import (
     Proposal,
     Toolchain,
 )
-from bot.toolchains.unchecked import as_list, as_table, get_text
+from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 from bot.toolchains.workspaces import list_members
 from bot.vocabulary import PinKind
 

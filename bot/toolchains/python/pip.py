@@ -17,15 +17,12 @@ from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
     get_exact_version,
-    get_list,
     get_program_name,
     get_repository,
-    get_table,
     list_requirements,
     move_requirements,
     normalize_name,
     parse_requirement,
-    parse_toml,
     read_package_name,
 )
 from bot.toolchains.toolchain import (
@@ -39,6 +36,7 @@ from bot.toolchains.toolchain import (
     Proposal,
     Toolchain,
 )
+from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 from bot.vocabulary import PinKind
 
 PYTHON_PROGRAMS = ("python3", "python", "py")
@@ -114,7 +112,7 @@ class Pip(Toolchain):
                 commit = item.wanted if is_commit_id(item.wanted) else ""
                 return Pin(self.name, item.package, PinKind.COMMIT, commit)
         named = [item for item in requirements if item.name == name]
-        sources = get_table(_parse_pyproject(files), "tool", "uv", "sources")
+        sources = as_table(_parse_pyproject(files), "tool", "uv", "sources")
         if not named or any(item.address for item in named) or name in map(normalize_name, sources):
             return None
         version = next(filter(None, map(get_exact_version, named)), "")
@@ -197,8 +195,8 @@ def _find_environment(install_commands: Sequence[Command]) -> PythonEnvironment:
 def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] | None:
     """Return the arguments of each ``pip install`` that the tests need, or ``None`` if pip cannot install that."""
     pyproject = _parse_pyproject(files)
-    project = get_table(pyproject, "project")
-    extra = _choose_test_list(get_table(project, "optional-dependencies"))
+    project = as_table(pyproject, "project")
+    extra = _choose_test_list(as_table(project, "optional-dependencies"))
     if extra is None and "pyproject.toml" not in files.names:
         setup_text = files.texts.get("setup.py", "") + files.texts.get("setup.cfg", "")
         extra_match = re.search(r"""\b(tests?|testing|dev)["']?\s*[:=][^\]]*?pytest""", setup_text)
@@ -208,11 +206,11 @@ def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] 
     from_project: Command = ()
     if _is_installable(files):
         from_project = ("-e", f".[{extra}]" if extra else ".")
-    elif uses_uv and project and "dependencies" not in get_list(project.get("dynamic")):
+    elif uses_uv and project and "dependencies" not in as_list(project.get("dynamic")):
         from_project = ("-r", "pyproject.toml", *(("--extra", extra) if extra else ()))
     elif project.get("dependencies") and not from_files:
         return None
-    if group := _choose_test_list(get_table(pyproject, "dependency-groups")):
+    if group := _choose_test_list(as_table(pyproject, "dependency-groups")):
         from_project += ("--group", group)
     if any("--hash" in files.texts[path] for path in requirement_files):
         # With hashes, pip takes nothing else in the same command.
@@ -220,11 +218,11 @@ def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] 
     return [(*from_files, *from_project, "pytest")]
 
 
-def _choose_test_list(lists: dict[str, object]) -> str | None:
+def _choose_test_list(lists: Table) -> str | None:
     """Return the name of the extra or group that has the tests' dependencies."""
 
     def has_pytest(name: str) -> bool:
-        requirements = (parse_requirement(str(item)) for item in get_list(lists[name]))
+        requirements = (parse_requirement(str(item)) for item in as_list(lists[name]))
         return any(item and item.name.startswith("pytest") for item in requirements)
 
     names = [name for name in lists if normalize_name(name)]
@@ -251,10 +249,10 @@ def _is_installable(files: ProjectFiles) -> bool:
         return True
     if not read_package_name(files.texts):
         return False
-    if get_table(pyproject, "tool", "poetry").get("package-mode") is False:
+    if as_table(pyproject, "tool", "poetry").get("package-mode") is False:
         return False
-    backend = str(get_table(pyproject, "build-system").get("build-backend", "setuptools"))
-    settings = get_table(pyproject, "tool", "setuptools")
+    backend = str(as_table(pyproject, "build-system").get("build-backend", "setuptools"))
+    settings = as_table(pyproject, "tool", "setuptools")
     if not backend.startswith("setuptools") or {"packages", "py-modules"} & settings.keys():
         return True
     if "src" in files.names or "packages" in files.texts.get("setup.cfg", ""):

@@ -2,16 +2,15 @@
 
 import ast
 import re
-import tomllib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 from pathlib import PurePosixPath, PureWindowsPath
-from typing import Any
 
 from packaging.version import InvalidVersion, Version
 
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
+from bot.toolchains.unchecked import as_list, as_table, parse_toml
 
 NAME_PATTERN = r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?"
 _CLAUSE = r"(===|[=~!<>]=|[<>])([ \t]*)([0-9v][0-9A-Za-z.*+!_-]*)"
@@ -87,25 +86,6 @@ def parse_version(text: str) -> Version | None:
         return None
 
 
-def parse_toml(text: str) -> dict[str, Any]:
-    """Return the tables of a TOML file. A malformed file has none."""
-    try:
-        return tomllib.loads(text.removeprefix("\ufeff"))
-    except (ValueError, RecursionError):
-        return {}
-
-
-def get_table(value: object, *keys: str) -> dict[str, Any]:
-    """Return the table that ``keys`` lead to from ``value``, or an empty one."""
-    for key in keys:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value if isinstance(value, dict) else {}
-
-
-def get_list(value: object) -> list[Any]:
-    return value if isinstance(value, list) else []
-
-
 def read_package_name(texts: Mapping[str, str]) -> str:
     """Return the normalized name of the package in the root of a repository, or "" if it has none."""
     pyproject = parse_toml(texts.get("pyproject.toml", ""))
@@ -114,8 +94,8 @@ def read_package_name(texts: Mapping[str, str]) -> str:
     )
     in_setup_py = _find_setup_arguments(texts.get("setup.py", ""), ("name",))
     names = (
-        get_table(pyproject, "project").get("name"),
-        get_table(pyproject, "tool", "poetry").get("name"),
+        as_table(pyproject, "project").get("name"),
+        as_table(pyproject, "tool", "poetry").get("name"),
         in_setup_cfg and in_setup_cfg[1],
         *(node.value for node in in_setup_py if isinstance(node, ast.Constant)),
     )
@@ -264,20 +244,19 @@ def _locate_toml_strings(text: str) -> object:
 
 def _list_spans(document: object, keys: tuple[str, ...]) -> list[Span]:
     """Return the strings of the list that ``keys`` lead to. A last key ``*`` stands for each key of its table."""
-    table = get_table(document, *keys[:-1])
+    table = as_table(document, *keys[:-1])
     lists = table.values() if keys[-1] == "*" else [table.get(keys[-1])]
-    return [item for items in lists for item in get_list(items) if isinstance(item, tuple)]
+    return [item for items in lists for item in as_list(items) if isinstance(item, tuple)]
 
 
 def _list_git_sources(text: str, document: object) -> Iterator[Requirement]:
     """Yield the git sources of the table ``tool.uv.sources``."""
-    for name, value in get_table(document, "tool", "uv", "sources").items():
-        for source in map(get_table, get_list(value) or [value]):
+    for name, value in as_table(document, "tool", "uv", "sources").items():
+        for source in map(as_table, as_list(value) or [value]):
             if not isinstance(address_span := source.get("git"), tuple):
                 continue
-            ref_span = next(
-                (source[key] for key in GIT_REF_KEYS if isinstance(source.get(key), tuple)), None
-            )
+            refs = map(source.get, GIT_REF_KEYS)
+            ref_span = next((ref for ref in refs if isinstance(ref, tuple)), None)
             span, template = _locate_git_ref(text, address_span, ref_span)
             yield Requirement(
                 name=normalize_name(name),

@@ -10,13 +10,10 @@ from bot.toolchains.python.pytest_command import build_pytest_arguments, has_pyt
 from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
-    get_list,
     get_program_name,
     get_repository,
-    get_table,
     move_requirements,
     normalize_name,
-    parse_toml,
     parse_version,
     read_package_name,
 )
@@ -36,6 +33,7 @@ from bot.toolchains.toolchain import (
     Proposal,
     Toolchain,
 )
+from bot.toolchains.unchecked import as_list, as_table, parse_toml
 from bot.vocabulary import PinKind
 
 _PROJECT_SOURCE_KINDS = ("editable", "virtual")
@@ -55,7 +53,7 @@ class Uv(Toolchain):
             return None
         packages = _read_lock(files)
         project = next((package for package in packages if package.source == "."), None)
-        has_members = len(get_list(get_table(_parse_lock(files), "manifest").get("members"))) > 1
+        has_members = len(as_list(as_table(_parse_lock(files), "manifest").get("members"))) > 1
         options = _find_options_for_pytest(files, project) if project else None
         is_installed = project is not None and project.source_kind == "editable"
         sync = ("uv", "sync", "--locked", *(["--all-packages"] if has_members else []))
@@ -150,10 +148,10 @@ def _list_locked_requirements(packages: list[LockedPackage]) -> Iterator[Require
         if package.commit:
             yield replace(requirement, address=package.origin[1], wanted=package.git_ref)
         # An extra that the locked version lacks is only among what the project declares.
-        declared = get_list(get_table(package.entry, "metadata").get("requires-dist"))
-        for dependency in (*package.list_dependencies(), *map(get_table, declared)):
+        declared = as_list(as_table(package.entry, "metadata").get("requires-dist"))
+        for dependency in (*package.list_dependencies(), *map(as_table, declared)):
             listed = dependency.get("extra") or dependency.get("extras")
-            if extras := tuple(map(str, get_list(listed))):
+            if extras := tuple(map(str, as_list(listed))):
                 yield replace(requirement, name=str(dependency.get("name")), extras=extras)
 
 
@@ -161,18 +159,18 @@ def _find_options_for_pytest(files: ProjectFiles, project: LockedPackage) -> Com
     """Return the options with which ``uv sync`` installs pytest, or ``None`` if the project does not ask for it."""
 
     def has_pytest(dependencies: object) -> bool:
-        names = (str(get_table(item).get("name")) for item in get_list(dependencies))
+        names = (str(as_table(item).get("name")) for item in as_list(dependencies))
         return any(name == "pytest" or name.startswith("pytest-") for name in names)
 
     def list_with_pytest(key: str) -> list[str]:
-        table = get_table(project.entry, key)
+        table = as_table(project.entry, key)
         names = [name for name in table if name == normalize_name(name) and has_pytest(table[name])]
         return sorted(filter(None, names), key=lambda name: "test" not in name)
 
-    settings = get_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
+    settings = as_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
     default_groups = settings.get("default-groups", ["dev"])
     groups = list_with_pytest("dev-dependencies")
-    if groups and (default_groups == "all" or groups[0] in get_list(default_groups)):
+    if groups and (default_groups == "all" or groups[0] in as_list(default_groups)):
         return ()
     if groups:
         return "--group", groups[0]

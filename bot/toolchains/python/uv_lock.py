@@ -2,19 +2,16 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
-from typing import Any
 from urllib.parse import unquote
 
 from bot.toolchains.python.requirements import (
     GIT_REF_KEYS,
-    get_list,
-    get_table,
     normalize_name,
-    parse_toml,
     parse_version,
 )
+from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 
 _DERIVED_KEYS = ("revision", "resolution-markers", "provides-extras", "default-groups", "marker")
 """The keys that each version of uv writes in its own way. None of them can bring in other code."""
@@ -31,7 +28,7 @@ class LockedPackage:
     """The key of its source, such as ``registry``, ``git`` or ``editable``."""
     source: str
     """The address or folder. A git address ends with what was asked for, and with the commit."""
-    entry: Mapping[str, Any]
+    entry: Table
     """All that the file says of it."""
 
     @property
@@ -60,18 +57,18 @@ class LockedPackage:
         is_fixed = "tag=" in self.source or re.fullmatch(r"[0-9a-f]{7,}|v?\d.*", self.git_ref)
         return not is_fixed
 
-    def list_dependencies(self) -> list[dict[str, Any]]:
+    def list_dependencies(self) -> list[Table]:
         """Return its dependencies, with those of its extras and groups."""
         lists = (
             self.entry.get("dependencies"),
-            *get_table(self.entry, "optional-dependencies").values(),
-            *get_table(self.entry, "dev-dependencies").values(),
+            *as_table(self.entry, "optional-dependencies").values(),
+            *as_table(self.entry, "dev-dependencies").values(),
         )
-        return [get_table(item) for items in lists for item in get_list(items)]
+        return [as_table(item) for items in lists for item in as_list(items)]
 
     def list_hashes(self) -> dict[str, object]:
         """Return the hash of each of its archives, by the archive's address."""
-        archives = map(get_table, (self.entry.get("sdist"), *get_list(self.entry.get("wheels"))))
+        archives = map(as_table, (self.entry.get("sdist"), *as_list(self.entry.get("wheels"))))
         return {
             str(archive.get("url") or archive.get("path") or ""): archive.get("hash")
             for archive in archives
@@ -84,11 +81,11 @@ def read_locked_packages(text: str) -> list[LockedPackage]:
     return _read_entries(parse_toml(text))
 
 
-def _read_entries(lock: Mapping[str, Any]) -> list[LockedPackage]:
+def _read_entries(lock: Table) -> list[LockedPackage]:
     packages = []
-    for entry in map(get_table, get_list(lock.get("package"))):
+    for entry in map(as_table, as_list(lock.get("package"))):
         name = normalize_name(str(entry.get("name", "")))
-        source = get_table(entry, "source")
+        source = as_table(entry, "source")
         if not name or not source:
             return []
         kind = min(source, key=lambda key: key == "subdirectory")
@@ -106,15 +103,15 @@ def changes_only_locked_pins(before: str, after: str, packages: Collection[str])
     new_lock = parse_toml(after)
     old = _index_entries(_read_entries(old_lock))
     new = _index_entries(_read_entries(new_lock))
-    if not old or len(new) != len(get_list(new_lock.get("package"))) or not new:
+    if not old or len(new) != len(as_list(new_lock.get("package"))) or not new:
         return False
     moved = {name for name, _, _ in old.keys() ^ new.keys() if name in packages}
     needed = _collect_dependencies(new.values(), moved)
     affected = needed | _collect_dependencies(old.values(), moved)
     try:
         return (
-            _remove_pins(old_lock | {"package": []}, packages)
-            == _remove_pins(new_lock | {"package": []}, packages)
+            _remove_pins({**old_lock, "package": []}, packages)
+            == _remove_pins({**new_lock, "package": []}, packages)
             and moved <= {package.name for package in new.values()}
             and all(old[key].name in affected for key in old.keys() - new.keys())
             and all(
@@ -155,7 +152,7 @@ def _has_known_origin(package: LockedPackage, old: Collection[LockedPackage]) ->
     registries = {other.origin for other in old if other.source_kind == "registry"}
     return (
         package.is_pinned
-        and len(package.entry["source"]) == 1
+        and len(as_table(package.entry, "source")) == 1
         and package.origin in (origins or registries)
     )
 
