@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 
 _ADDRESS_PATTERN = re.compile(
-    r"""(?: (?:git\+)? (?:https?|ssh|git):// (?:[\w.:%-]+@)? (?P<host>\w[\w.-]*(?::\d+)?) [/:]
+    r"""(?: (?:git\+)? (?:https?|ssh|git):// (?:[\w.:%${}-]+@)? (?P<host>\w[\w.-]*(?::\d+)?) [/:]
           | [\w.-]+@ (?P<scp_host>\w[\w.-]*) : )
         (?P<repository>\w[\w.-]*/[\w.-]+?) (?:\.git)? /?""",
     re.VERBOSE | re.ASCII,

@@ -97,6 +97,8 @@ class PinMove:
     """The new text of each manifest or lock file that changes, by its path. It is written before the commands run."""
     commands: tuple[Command, ...] = ()
     """The commands that update the lock file, with install scripts off."""
+    refusal: str = ""
+    """Why the pin cannot move, and what a person must do. If it is set, there are no edits and no commands."""
 
 
 @dataclass(frozen=True, slots=True)

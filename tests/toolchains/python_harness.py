@@ -107,6 +107,8 @@ class Projects:
         pin = find_pin(before, library)
         toolchain = get_toolchain(pin.toolchain)
         move = toolchain.plan_move(before, pin, target)
+        if move.refusal:
+            return subprocess.CompletedProcess((), 1, move.refusal)
         write_files(self.app, move.edits)
         result = self.run(*move.commands)
         if result.returncode == 0:

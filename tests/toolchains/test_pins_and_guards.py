@@ -346,6 +346,16 @@ def test_guard_refuses_a_move_with_one_more_change(row, old, new):
     assert not is_accepted(row, spoiled)
 
 
+def test_go_guard_accepts_a_later_go_only_with_a_moved_pin():
+    def raise_go(texts):
+        return texts | {"go.mod": texts["go.mod"].replace("go 1.21", "go 1.25\ntoolchain go1.25.1")}
+
+    unmoved, moved = map(raise_go, MOVES["go"])
+
+    assert is_accepted("go", moved)
+    assert not is_accepted("go", unmoved)
+
+
 @pytest.mark.parametrize(
     ("address", "submodules", "expected"),
     [

@@ -11,7 +11,7 @@ from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.requirements import raise_lower_bound
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.table import find_pin
-from bot.toolchains.toolchain import Library, LinkRequest, StandIn
+from bot.toolchains.toolchain import Library, LinkRequest, Pin, StandIn
 from bot.vocabulary import PinKind
 from tests.toolchains.python_harness import build_files
 
@@ -48,6 +48,8 @@ MOVES = [
     ("requirements/dev.txt", "-r base.txt\nmy_lib«|>=1.2»  # why\n"),
     ("requirements.txt", f"my-lib @ git+{ADDRESS}@«v1.0|{NEW}» ; os_name == 'nt'\n"),
     ("requirements.txt", f"-e git+ssh://git@example.test/acme/lib.git«|@{NEW}»#egg=my-lib\r\n"),
+    ("requirements.txt", f"my-lib @ git+https://${{TOKEN}}@example.test/acme/lib@«v1|{NEW}»\n"),
+    ("requirements.txt", f"-e git+git@example.test:acme/lib.git@«v1|{NEW}»#egg=my-lib\n"),
     ("requirements.txt", f"git+http://127.0.0.1:8030/acme/lib@«feature/x|{NEW}»\n"),
     (
         "pyproject.toml",
@@ -103,6 +105,69 @@ def test_move_changes_only_the_pin_and_the_guard_accepts_nothing_more(path, mark
         assert not is_accepted(after.replace("1.2", f"1.2 @ git+{ADDRESS}@{NEW}"))
 
 
+OLD_PYTHON = "; python_version < '3.9'"
+NEW_PYTHON = "; python_version >= '3.9'"
+
+
+@pytest.mark.parametrize("row", [Uv(), Pip()], ids=["uv", "pip"])
+@pytest.mark.parametrize(
+    ("requirements", "advice"),
+    [
+        (["my-lib>=1,<2"], "my-lib>=1,<2, which excludes 2.1.0. Raise the upper bound"),
+        (["my-lib~=2.0.0"], "Raise the upper bound"),
+        (["my-lib==2.0.*"], "Raise the upper bound"),
+        ([f"my-lib<2{OLD_PYTHON}", f"my-lib>=2{NEW_PYTHON}"], "my-lib<2, which excludes"),
+        ([f"my-lib==1.4{OLD_PYTHON}", f"my-lib==2.0{NEW_PYTHON}"], "in different environments"),
+    ],
+)
+def test_move_that_a_range_or_marker_forbids_is_refused_with_advice(row, requirements, advice):
+    files = build_files({"pyproject.toml": f"[project]\ndependencies = {requirements}"})
+
+    move = row.plan_move(files, Pin(row.name, "my-lib", PinKind.RELEASE), "2.1.0")
+
+    assert advice in move.refusal
+    assert (move.edits, move.commands) == ({}, ())
+
+
+def test_move_of_a_requirement_with_hashes_is_refused():
+    files = build_files({"requirements.txt": "my-lib==1.0 \\\n    --hash=sha256:00"})
+
+    assert "has hashes" in Pip().plan_move(files, find_pin(files, LIBRARY), "1.2").refusal
+
+
+def test_guard_refuses_one_version_for_environments_that_had_their_own():
+    before, merged, kept_apart = (
+        build_files({"requirements.txt": f"my-lib=={old}{OLD_PYTHON}\nmy-lib=={new}{NEW_PYTHON}"})
+        for old, new in (("1.4", "2.0"), ("2.1", "2.1"), ("1.4", "2.1"))
+    )
+
+    assert not Pip().moves_only_pins(before, merged, ["my-lib"])
+    assert Pip().moves_only_pins(before, kept_apart, ["my-lib"])
+
+
+POETRY = '[build-system]\nbuild-backend = "poetry.core"\n[tool.poetry]\nname = "app"\n'
+POETRY_GROUP = f"{POETRY}[tool.poetry.group.dev.dependencies]\n"
+
+
+@pytest.mark.parametrize(
+    ("texts", "is_proposed"),
+    [
+        ({"backend/requirements.txt": "flask"}, False),
+        ({"requirements/production.txt": "flask"}, False),
+        ({"Pipfile": ""}, False),
+        ({"pyproject.toml": f'{POETRY_GROUP}pytest-asyncio = "*"'}, False),
+        ({"pyproject.toml": f'{POETRY}package-mode = false\ndependencies.flask = "*"'}, False),
+        ({"pyproject.toml": f'{POETRY_GROUP}pytest = "*"'}, True),
+        ({"Pipfile": "", "requirements.txt": "flask"}, True),
+        ({"docs/requirements.txt": "sphinx"}, True),
+    ],
+)
+def test_nothing_is_proposed_that_would_leave_out_needed_packages(texts, is_proposed):
+    files = build_files(texts | {"tests/test_app.py": ""})
+
+    assert bool(Pip().propose_commands(files, lambda _: True)) == is_proposed
+
+
 @pytest.mark.parametrize(
     "texts",
     [
@@ -132,6 +197,9 @@ def test_folder_fork_or_other_project_is_no_pin(texts):
         (".venv/Scripts/python.exe -m pip install .", ".venv/Scripts/python.exe", False),
         (r"env\Scripts\pip.exe install .", r"env\Scripts\python.exe", False),
         ("py -3.12 -m pip install .", "py -3.12", True),
+        ("uv pip install -p venv .", "uv run --no-project --python venv python", True),
+        ("uv pip install --python=3.12 .", "uv run --no-project --python 3.12 python", True),
+        ("pip --python env/bin/python install .", "env/bin/python", False),
         ("uv pip sync requirements.txt", "uv run --no-project python", False),
     ],
 )

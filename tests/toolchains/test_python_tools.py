@@ -143,31 +143,27 @@ def test_link_without_a_setup_reaches_any_python_and_installs_nothing_into_it(pr
     assert projects.run((sys.executable, "-c", "import acme_numbers")).returncode == 1
 
 
-@with_kits(UvKit, PipKit)
-def test_move_beyond_an_upper_bound_fails(projects):
-    require(projects, "acme-numbers>=1.0,<1.1")
-    projects.kit.release_package("acme-numbers", "1.1.0")
-
-    assert projects.move("1.1.0").returncode != 0
-
-
-@with_kits(PipKit)
-def test_move_of_a_requirement_with_hashes_fails(projects):
-    require(projects, f"acme-numbers==1.0.0 \\\n    --hash=sha256:{'0' * 64}")
-    projects.kit.release_package("acme-numbers", "1.1.0")
-
-    assert "DO NOT MATCH THE HASHES" in projects.move("1.1.0").stdout
-
-
 @with_kits(UvKit)
-def test_link_follows_a_setup_with_uv_pip(projects):
+@pytest.mark.parametrize(("folder", "options"), [(".venv", ()), ("venv", ("--python", "venv"))])
+def test_link_follows_a_setup_with_uv_pip(projects, folder, options):
     (projects.app / "uv.lock").unlink()
     write_files(projects.library, projects.kit.library_change)
     write_files(projects.app, projects.kit.app_change)
+    install = ("uv", "pip", "install", *options, "-r", "pyproject.toml")
 
-    projects.link((("uv", "venv"), ("uv", "pip", "install", "-r", "pyproject.toml")))
+    projects.link((("uv", "venv", folder), install))
 
-    projects.check((VENV_PYTHON, *UNITTEST))
+    projects.variables = {}
+    projects.check((VENV_PYTHON.replace(".venv", folder), *UNITTEST))
+
+
+@with_kits(UvKit)
+def test_link_fails_if_the_tests_would_not_see_it(projects):
+    elsewhere = str(projects.folder / "elsewhere")
+    projects.kit.environment["UV_PROJECT_ENVIRONMENT"] = elsewhere
+
+    with pytest.raises(AssertionError, match="is outside the working tree"):
+        projects.link(projects.kit.setup)
 
 
 @with_kits(UvKit, UvGitKit)

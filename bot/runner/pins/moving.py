@@ -81,6 +81,9 @@ class PinMover:
             if pin is None or not await library.is_pin_outdated(pin):
                 continue  # The new version of another library has brought it along.
             move = self._plan_move(files, pin, target, library.history.merged_commit)
+            if move.refusal:
+                add_to_log(self.tester.log, move.refusal)
+                raise PinCommandFailed("")
             checkout = replace(self.head, commit=commit)
             async with self.tester.check_out(checkout, surroundings) as (fresh, job):
                 await asyncio.to_thread(fresh.write_manifests, move.edits)

@@ -41,6 +41,7 @@ def plan_python_link(
     # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
     plan = {
         "uses_uv": environment.uses_uv,
+        "is_in_tree": environment.is_in_tree,
         "siblings": [
             {
                 "folder": f"../{stand_in.folder.name}",

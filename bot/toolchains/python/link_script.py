@@ -49,6 +49,8 @@ class LinkPlan:
     """What ``plan.json`` beside the script asks for."""
 
     uses_uv: bool
+    is_in_tree: bool
+    """Whether the environment must be in the working tree, since no variable puts the siblings on the import path."""
     siblings: list[Sibling]
     locked: list[str]
     """The project's exact requirements, which are kept if the siblings allow it."""
@@ -57,6 +59,12 @@ class LinkPlan:
 
 
 def link_siblings(plan: LinkPlan, scratch: Path) -> None:
+    is_in_tree = Path.cwd().resolve() in Path(sys.prefix).resolve().parents
+    if plan.is_in_tree and not is_in_tree:
+        sys.exit(
+            f"The siblings cannot be linked, since the environment {sys.prefix} is outside the working tree. "
+            "Let the set-up install into `.venv`, or name its environment with `uv pip install --python`."
+        )
     shutil.rmtree(PACKAGES_FOLDER, ignore_errors=True)
     wheels = [build_wheel(plan, sibling, scratch) for sibling in plan.siblings]
     names = {read_name(wheel.name.split("-")[0]) for wheel in wheels}
@@ -76,7 +84,8 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
         *(requirement for requirement in missing if read_name(requirement) not in names),
     )
     hide_removed_modules(replaced_modules)
-    extend_import_path()
+    if is_in_tree:
+        extend_import_path()
 
 
 def build_wheel(plan: LinkPlan, sibling: Sibling, scratch: Path) -> Path:
@@ -194,12 +203,11 @@ def hide_removed_modules(modules: list[Path]) -> None:
 
 
 def extend_import_path() -> None:
-    """Put the folder of packages first on the import path, if the environment is inside the working tree."""
-    if Path.cwd().resolve() in Path(sys.prefix).resolve().parents:
-        folder = ascii(str(PACKAGES_FOLDER))
-        Path(sysconfig.get_path("purelib"), "ecos-links.pth").write_text(
-            f"import site, sys; sys.path.insert(0, {folder}); site.addsitedir({folder})\n", "ascii"
-        )
+    """Put the folder of packages first on the environment's import path."""
+    folder = ascii(str(PACKAGES_FOLDER))
+    Path(sysconfig.get_path("purelib"), "ecos-links.pth").write_text(
+        f"import site, sys; sys.path.insert(0, {folder}); site.addsitedir({folder})\n", "ascii"
+    )
 
 
 def run(*command: str, variables: dict[str, str] | None = None) -> str:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable, Collection, Sequence
+from itertools import pairwise
 from pathlib import Path
 
 from bot.system.places import get_venv_python
@@ -16,6 +17,7 @@ from bot.toolchains.python.pytest_command import (
 from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
+    explain_refused_move,
     get_exact_version,
     get_program_name,
     get_repository,
@@ -129,23 +131,20 @@ class Pip(Toolchain):
         )
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
-        edits = {}
-        commands: list[Command] = []
-        # The manifests are the only pins, so pip is asked only where it will say why the move cannot work.
-        try_install = (_USUAL_PYTHON, "-m", "pip", "download", "--no-deps", "--only-binary=:all:")
-        try_install_there = (*try_install, "--dest", ".git/ecos-downloads")
-        for path in _read_requirements(files):
-            text = move_requirements(path, files.texts[path], pin.package, target)
-            if text != files.texts[path]:
-                edits[path] = text
-            if path in edits and "--hash" in text:
-                commands.append((*try_install_there, "--requirement", path))
-            commands += [
-                (*try_install_there, f"{pin.package}=={target},{item.wanted}")
-                for item in list_requirements(path, text)
-                if item.name == pin.package and not item.address and _excludes(item.wanted, target)
-            ]
-        return PinMove(edits, tuple(commands))
+        manifests = {path: files.texts[path] for path in _read_requirements(files)}
+        if refusal := explain_refused_move(manifests, pin.package, target):
+            return PinMove(refusal=refusal)
+        edits = {
+            path: moved
+            for path, text in manifests.items()
+            if (moved := move_requirements(path, text, pin.package, target)) != text
+        }
+        if hashed := [path for path, text in edits.items() if "--hash" in text]:
+            return PinMove(
+                refusal=f"{hashed[0]} has hashes, which ecos cannot renew. "
+                f"Move {pin.package} to {target} yourself, or give the profile a `pin`."
+            )
+        return PinMove(edits)
 
     def moves_only_pins(
         self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
@@ -166,23 +165,21 @@ def _read_requirements(files: ProjectFiles) -> dict[str, list[Requirement]]:
     return {path: list_requirements(path, files.texts[path]) for path in paths}
 
 
-def _excludes(version_range: str, version: str) -> bool:
-    from packaging.specifiers import SpecifierSet  # noqa: PLC0415 it takes long to import
-
-    try:
-        return not SpecifierSet(version_range).contains(version, prereleases=True)
-    except ValueError:
-        return False
-
-
 def _find_environment(install_commands: Sequence[Command]) -> PythonEnvironment:
     """Return the environment into which the last of ``install_commands`` installs."""
     command = install_commands[-1] if install_commands else (_USUAL_PYTHON, "-m", "pip")
+    chosen = _find_python_option(command)
     if get_program_name(command) == "uv":
-        python = ("uv", "run", "--no-project", "python")
-        return PythonEnvironment(python, uses_uv=True, is_in_tree="--system" not in command)
-    if command[0] in ("pip", "pip3"):
-        program: Command = (_USUAL_PYTHON,)
+        python = ("uv", "run", "--no-project", *(("--python", chosen) if chosen else ()), "python")
+        # The option may name a version, a program or a folder, so only uv knows where it leads.
+        is_in_tree = not chosen and "--system" not in command
+        return PythonEnvironment(python, uses_uv=True, is_in_tree=is_in_tree)
+    program: Command
+    if chosen:
+        is_program = re.fullmatch(r"(python|pypy)[\d.]*", get_program_name([chosen]))
+        program = (chosen if is_program else get_venv_python(Path(chosen)).as_posix(),)
+    elif command[0] in ("pip", "pip3"):
+        program = (_USUAL_PYTHON,)
     elif "pip" in command[1:]:
         start = command[: command.index("pip", 1)]
         program = start[:-1] if start[-1] == "-m" else (*start, "python")
@@ -190,6 +187,14 @@ def _find_environment(install_commands: Sequence[Command]) -> PythonEnvironment:
         program = (re.sub(r"(?i)pip(?=[^/\\]*$)", "python", command[0]),)
     is_in_tree = re.match(r"(\./|\{workspace\}/)?\.?\w[\w.-]*[/\\]", program[0]) is not None
     return PythonEnvironment(program, uses_uv=False, is_in_tree=is_in_tree)
+
+
+def _find_python_option(command: Command) -> str:
+    """Return the value of ``--python`` or ``-p`` in ``command``, or "" if it has none."""
+    for word, next_word in pairwise((*command, "")):
+        if option := re.fullmatch(r"(?:--python(?:=|$)|-p=?)(.*)", word):
+            return option[1] or next_word
+    return ""
 
 
 def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] | None:
@@ -212,10 +217,34 @@ def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] 
         return None
     if group := _choose_test_list(as_table(pyproject, "dependency-groups")):
         from_project += ("--group", group)
+    if not from_files and _needs_other_packages(files, installs_project=bool(from_project)):
+        return None
     if any("--hash" in files.texts[path] for path in requirement_files):
         # With hashes, pip takes nothing else in the same command.
         return [*(("-r", path) for path in requirement_files), (*from_project, "pytest")]
     return [(*from_files, *from_project, "pytest")]
+
+
+def _needs_other_packages(files: ProjectFiles, *, installs_project: bool) -> bool:
+    """Return whether the tests may need packages that are listed where the proposal does not look."""
+    poetry = as_table(_parse_pyproject(files), "tool", "poetry")
+    of_poetry = {
+        *as_table(poetry, "dev-dependencies"),
+        *(
+            name
+            for group in as_table(poetry, "group").values()
+            for name in as_table(group, "dependencies")
+        ),
+        *(() if installs_project else as_table(poetry, "dependencies")),
+    }
+    if "Pipfile" in files.names or of_poetry - {"python", "pytest"}:
+        return True
+    return not installs_project and any(
+        requirement.package != "pytest"
+        for path, text in files.texts.items()
+        if not path.startswith(("doc/", "docs/", "examples/"))
+        for requirement in list_requirements(path, text)
+    )
 
 
 def _choose_test_list(lists: Table) -> str | None:

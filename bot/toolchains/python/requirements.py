@@ -4,7 +4,7 @@ import ast
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import accumulate
+from itertools import accumulate, permutations
 from pathlib import PurePosixPath, PureWindowsPath
 
 from packaging.version import InvalidVersion, Version
@@ -16,7 +16,7 @@ NAME_PATTERN = r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?"
 _CLAUSE = r"(===|[=~!<>]=|[<>])([ \t]*)([0-9v][0-9A-Za-z.*+!_-]*)"
 _REQUIREMENT = re.compile(
     rf"[ \t]*(?:(?:-e|--editable)[ \t=]+)?(?:(?P<name>{NAME_PATTERN})[ \t]*?(?:\[(?P<extras>[\w., \t-]*)\])?)?"
-    r"(?:[ \t]*@?[ \t]*git\+(?P<address>(?:https?|ssh|git)://[^/\s]+/[\w./~-]+)"
+    r"(?:[ \t]*@?[ \t]*git\+(?P<address>(?:(?:https?|ssh|git)://[^/\s]+/|git@[\w.-]+:)[\w./~-]+)"
     r"(?P<ref>(?:@[\w./+-]+)?)(?P<fragment>#[\w=&.,/\[\]-]*)?"
     rf"|(?:[ \t]*\(?(?={_CLAUSE}))?(?P<range>(?:{_CLAUSE}(?:[ \t]*,[ \t]*{_CLAUSE})*)?)\)?)"
     r"(?=[ \t]*(?:[;\\\r]|$)|[ \t]+(?:#|--hash))",
@@ -54,6 +54,8 @@ class Requirement:
     address: str = ""
     """The address of the git repository, if the package comes from one."""
     is_in_subfolder: bool = False
+    has_marker: bool = False
+    """Whether it holds only in some environments, such as for some versions of Python."""
     ref_template: str = "@{}"
     """How a commit is written into ``span``."""
 
@@ -137,6 +139,7 @@ def parse_requirement(text: str, span: Span | None = None) -> Requirement | None
         span=match.span(part),
         address=match["address"] or "",
         is_in_subfolder="subdirectory=" in fragment,
+        has_marker=text[match.end() : match.endpos].lstrip().startswith(";"),
     )
 
 
@@ -157,6 +160,45 @@ def move_requirements(path: str, text: str, package: str, target: str) -> str:
         else:
             replacements[requirement.span] = raise_lower_bound(requirement.wanted, target)
     return _replace_spans(text, replacements)
+
+
+def explain_refused_move(texts: Mapping[str, str], package: str, target: str) -> str:
+    """Return why a person must edit one of the manifests ``texts`` before ``package`` can move, or "" if not."""
+    for path, text in texts.items():
+        requirements = [item for item in list_requirements(path, text) if item.package == package]
+        if _differs_by_environment(requirements):
+            return (
+                f"{path} asks for different versions of {package} in different environments. "
+                f"Move the right ones to {target} yourself, on the pull request's branch."
+            )
+        for item in requirements:
+            if not item.address and _excludes(raise_lower_bound(item.wanted, target), target):
+                return (
+                    f"{path} asks for {package}{item.wanted}, which excludes {target}. "
+                    "Raise the upper bound, or widen that range otherwise, on the pull request's branch."
+                )
+    return ""
+
+
+def _differs_by_environment(requirements: Sequence[Requirement]) -> bool:
+    """Return whether a version or commit holds only under a marker, while the package has another one elsewhere."""
+    return any(
+        fixed.has_marker
+        and (fixed.address or get_exact_version(fixed))
+        and other.wanted not in ("", fixed.wanted)
+        for fixed, other in permutations(requirements, 2)
+    )
+
+
+def _excludes(version_range: str, version: str) -> bool:
+    from packaging.specifiers import SpecifierSet  # noqa: PLC0415 it takes long to import
+
+    try:
+        allowed = SpecifierSet(version_range)
+    except ValueError:
+        return False
+    parsed = None if is_commit_id(version) else parse_version(version)
+    return parsed is not None and not allowed.contains(parsed, prereleases=True)
 
 
 def raise_lower_bound(version_range: str, target: str) -> str:
@@ -201,6 +243,13 @@ def changes_only_requirements(
     new_rest, new_requirements = blank_requirements(after)
     if old_rest != new_rest or len(old_requirements) != len(new_requirements):
         return False
+    for package in packages:
+        old_lines, new_lines = (
+            [item for item in items if item.package == package]
+            for items in (old_requirements, new_requirements)
+        )
+        if _differs_by_environment(old_lines) and not _differs_by_environment(new_lines):
+            return False
     return all(
         before[slice(*old.span)] == after[slice(*new.span)]
         or (is_commit_id(new.wanted) if new.address else bool(new.wanted))
@@ -265,6 +314,7 @@ def _list_git_sources(text: str, document: object) -> Iterator[Requirement]:
                 span=span,
                 address=text[slice(*address_span)],
                 is_in_subfolder="subdirectory" in source,
+                has_marker="marker" in source,
                 ref_template=template,
             )
 

@@ -10,6 +10,7 @@ from bot.toolchains.python.pytest_command import build_pytest_arguments, has_pyt
 from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
+    explain_refused_move,
     get_program_name,
     get_repository,
     move_requirements,
@@ -95,10 +96,12 @@ class Uv(Toolchain):
         folders = {
             package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS
         }
+        paths = (posixpath.normpath(f"{folder}/pyproject.toml") for folder in {".", *folders})
+        manifests = {path: files.texts.get(path, "") for path in sorted(paths)}
+        if refusal := explain_refused_move(manifests, pin.package, target):
+            return PinMove(refusal=refusal)
         edits = {}
-        for folder in sorted({".", *folders}):
-            path = posixpath.normpath(f"{folder}/pyproject.toml")
-            text = files.texts.get(path, "")
+        for path, text in manifests.items():
             if (moved := move_requirements(path, text, pin.package, target)) != text:
                 edits[path] = moved
         # Only what each set-up builds anyway may be built to learn its dependencies.

@@ -25,6 +25,7 @@ from tests.runner.pins.harness import (
     open_pinned_plan,
 )
 from tests.toolchains.kits.submodules import SubmoduleKit
+from tests.toolchains.kits.uv import UvKit
 
 pytestmark = pytest.mark.anyio
 
@@ -275,6 +276,27 @@ async def test_pin_command_that_fails_is_named_and_uses_no_attempt(released, com
     plan.machine.configure(pin=VersionFileKit.pin)
     await plan.run_once()
     assert read_app_file(plan, "version") == "1.1.0"
+
+
+@pytest.mark.long
+async def test_upper_bound_waits_for_a_person_who_is_told_to_raise_it(tmp_path):
+    async with open_pinned_plan(tmp_path, UvKit) as plan:
+        await plan.run_once()
+        await plan.merge_library_by_hand()
+        await plan.release()
+        branch = plan.get_branch().ref.name
+        bounded = {
+            path: f"{read_app_file(plan, path)}\n".replace('>=1.0"', '>=1.0,<1.1"')
+            for path in ("pyproject.toml", "uv.lock")
+        }
+        head = await plan.push("web", bounded, branch)
+
+        await plan.run_once()
+
+        assert plan.get_branch().head == head
+        assert "waits for you: move its pin" in await plan.run_command("brief")
+        log = plan.machine.parts.folder.get_issue_files(APP_PULL).log
+        assert "Raise the upper bound" in log.read_text()
 
 
 async def test_pin_command_that_writes_a_workflow_or_a_secret_pushes_nothing(released):
