@@ -38,7 +38,12 @@ def add_link_to_setup(setup: Sequence[Command], link: Link) -> tuple[Command, ..
     ]
     position = max(installs, default=len(setup))
     commands = [link.replaced_setup.get(command, command) for command in setup]
-    return (*commands[:position], *link.commands, *link.postponed_setup, *commands[position:])
+    return (*commands[:position], *link.commands, *commands[position:])
+
+
+def names_new_registry(before: ProjectFiles, after: ProjectFiles) -> bool:
+    """Return whether a lock file of ``after`` names a registry that it did not name in ``before``."""
+    return any(row.list_registries(after) - row.list_registries(before) for row in TOOLCHAINS)
 
 
 def find_pin(files: ProjectFiles, library: Library) -> Pin | None:

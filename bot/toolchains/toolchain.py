@@ -84,9 +84,7 @@ class Link:
     variables: Mapping[str, str] = field(default_factory=dict)
     """The environment variables for the set-up, these commands, the agent and the tests."""
     replaced_setup: Mapping[Command, Command] = field(default_factory=dict)
-    """The commands that run in place of some set-up commands, and that leave out the project's own build."""
-    postponed_setup: tuple[Command, ...] = ()
-    """The commands that make up for that, after the link."""
+    """The commands that run in place of some set-up commands. They leave the project's own build to the link."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,6 +149,14 @@ class Toolchain(ABC):
         Each package must come from the same source as before. ``before`` and ``after`` have only this
         toolchain's files that differ, and ``.gitmodules``.
         """
+
+    def add_setup_options(self, command: Command, setup: Sequence[Command]) -> Command:
+        """Return a command of its move, with the options of the accepted ``setup`` that it needs too."""
+        return command
+
+    def list_registries(self, files: ProjectFiles) -> set[str]:
+        """Return the registries in its lock file, if a move may write the user's own registry there."""
+        return set()
 
     def build_git_variables(self, private_addresses: Sequence[str]) -> Mapping[str, str]:
         """Return the variables with which it lets the program ``git`` fetch these ``host/owner/name``."""

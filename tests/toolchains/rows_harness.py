@@ -116,10 +116,11 @@ class Workbench:
         tree = self.check_out()
         pin = self.find_pin(name)
         before = self.read_files(tree)
-        move = get_toolchain(pin.toolchain).plan_move(before, pin, target)
+        row = get_toolchain(pin.toolchain)
+        move = row.plan_move(before, pin, target)
         write_files(tree, move.edits)
         for command in move.commands:
-            self.kit.run(tree, *command)
+            self.kit.run(tree, *row.add_setup_options(command, self.kit.setup))
         self.kit.run(tree, "git", "add", "--all")
         self.kit.run(tree, "git", "commit", "--message=Move the pin")
         self.kit.run(self.locate("app"), "git", "pull", "--no-recurse-submodules", str(tree))

@@ -103,6 +103,95 @@ def test_script_of_the_app_that_builds_at_its_installation_gets_the_stand_in(ben
 
 
 @pytest.mark.long
+def test_script_of_a_member_gets_the_stand_in_and_other_dependencies_are_still_built(bench):
+    build = "require('fs').writeFileSync('built.js', '');\n"
+    tool = format_manifest("tool", main="built.js", scripts={"prepare": "node build.js"})
+    commit = bench.commit("tool", {"package.json": tool, "build.js": build})
+    address = f"git+https://{HOST}/acme/tool.git#{commit}"
+    publish(bench, "native", "1.0.0", build, scripts={"postinstall": "node index.js"})
+    member = format_manifest(
+        "ui",
+        scripts={"prepare": "node build.js"},
+        dependencies={"lib": "1.0.0", "tool": address, "native": "^1.0.0"},
+    )
+    allowed = {"native": True, f"tool@{address}": True}
+    files = {
+        "pnpm-workspace.yaml": json.dumps({"packages": ["packages/*"], "allowBuilds": allowed}),
+        "packages/ui/package.json": member,
+        "packages/ui/build.js": build,
+        ".gitignore": "node_modules\nbuilt.js\n",
+    }
+    seed_app(bench, "require('./packages/ui/built.js');", files, workspaces=["packages/*"])
+    publish(bench, "native", "1.5.0")
+    needs = USES_HALF.format("lib") + "require('tool'); require('native/built.js');\n"
+    bench.commit("app", {"packages/ui/build.js": needs + build})
+    bench.commit("lib", bench.kit.library_change)
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_link_runs_no_install_script_if_the_setup_runs_none(bench):
+    scripts = {"postinstall": "exit 1", "test": "node test.js"}
+    options = ("--ignore-scripts",)
+    seed_app(
+        bench, USES_HALF.format("lib"), {}, options, scripts=scripts, dependencies={"lib": "1"}
+    )
+    bench.commit("lib", {"package.json": format_manifest("lib", scripts=scripts), "index.js": HALF})
+    bench.kit.setup = ((*bench.kit.setup[0], *options),)
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_move_accepts_the_conflict_of_peers_that_the_setup_accepts(bench):
+    is_pnpm = isinstance(bench.kit, PnpmKit)
+    option = "--config.strict-peer-dependencies=false" if is_pnpm else "--legacy-peer-deps"
+    publish(bench, "host", "1.0.0")
+    publish(bench, "host", "2.0.0")
+    publish(bench, "plugin", "1.0.0", peerDependencies={"host": "^1.0.0"})
+    dependencies = {"lib": "^1.0.0", "host": "^2.0.0", "plugin": "^1.0.0"}
+    files = {"pnpm-workspace.yaml": "strictPeerDependencies: true\n"} if is_pnpm else {}
+    seed_app(bench, USES_HALF.format("lib"), files, [option], dependencies=dependencies)
+    bench.kit.setup = ((*bench.kit.setup[0], option),)
+    publish(bench, "lib", "1.1.0", HALF)
+
+    bench.move_and_test("1.1.0")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("bench", [NpmKit], indirect=True)
+def test_npm_refuses_an_override_with_a_version_and_its_advice_works(bench):
+    dependencies = {"lib": "^1.0.0"}
+    seed_app(bench, USES_HALF.format("lib"), dependencies=dependencies, overrides=dependencies)
+    bench.commit("lib", bench.kit.library_change)
+    publish(bench, "lib", "1.1.0", HALF)
+
+    with pytest.raises(AssertionError, match=r'write "\$lib"'):
+        bench.test_with_link("lib")
+    with pytest.raises(AssertionError, match=r'write "\$lib"'):
+        bench.move("1.1.0")
+
+    manifest = format_manifest("app", dependencies=dependencies, overrides={"lib": "$lib"})
+    bench.commit("app", {"package.json": manifest})
+    bench.test_with_link("lib")
+    bench.move_and_test("1.1.0")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("bench", [PnpmKit], indirect=True)
+def test_pnpm_refuses_an_override_that_would_hide_the_stand_in(bench):
+    files = {"pnpm-workspace.yaml": "overrides:\n  lib: ^1.0.0\n"}
+    seed_app(bench, USES_HALF.format("lib"), files, dependencies={"lib": "^1.0.0"})
+    bench.commit("lib", bench.kit.library_change)
+
+    with pytest.raises(AssertionError, match="Remove the override"):
+        bench.test_with_link("lib")
+    with pytest.raises(AssertionError, match="Remove the override"):
+        bench.move("1.1.0")
+
+
+@pytest.mark.long
 def test_link_builds_one_stand_in_with_another(bench):
     dependencies = {"lib": "^1.0.0"}
     publish(bench, "@acme/middle", "1.0.0", dependencies=dependencies)

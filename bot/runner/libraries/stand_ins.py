@@ -99,7 +99,6 @@ def plan_link(
                 commands=link.commands + part.commands,
                 variables={**link.variables, **part.variables},
                 replaced_setup={**link.replaced_setup, **part.replaced_setup},
-                postponed_setup=link.postponed_setup + part.postponed_setup,
             )
     return link
 

@@ -11,12 +11,13 @@ from bot.runner.commit_tests import CommitTester
 from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import fill_placeholders, find_pin_for_profile
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.pulls import RemoteRepository
-from bot.toolchains.table import get_toolchain
+from bot.toolchains.table import get_toolchain, names_new_registry
 from bot.toolchains.toolchain import Library, Pin, PinMove, ProjectFiles
 
 
@@ -92,21 +93,25 @@ class PinMover:
                 if ending.kind != "exited":
                     raise PinCommandFailed(command)
                 commit = await fresh.commit_changes()
-            await self._check_commit(commit, command)
+            await self._check_commit(files, commit, command)
             moved.append(PinTarget(pin.package, target))
         return commit, moved
 
     def _plan_move(self, files: ProjectFiles, pin: Pin, target: str, commit: str) -> PinMove:
-        own_commands = self.tester.parts.profile.pin_commands_for(self.head.base.repository)
+        profile = self.tester.parts.profile
+        own_commands = profile.pin_commands_for(self.head.base.repository)
         if own_commands:
             values = {"package": pin.package, "version": target, "commit": commit}
             return PinMove(commands=fill_placeholders(own_commands, values))
         toolchain = get_toolchain(pin.toolchain)
         assert toolchain is not None, "the job moves only pins for which there is a command"
-        return toolchain.plan_move(files, pin, target)
+        move = toolchain.plan_move(files, pin, target)
+        setup = profile.setup_commands_for(self.head.base.repository)
+        commands = tuple(toolchain.add_setup_options(command, setup) for command in move.commands)
+        return replace(move, commands=commands)
 
-    async def _check_commit(self, commit: str, command: str) -> None:
-        """Raise PinCommandFailed if ``command`` has written what no agent's work could publish either."""
+    async def _check_commit(self, before: ProjectFiles, commit: str, command: str) -> None:
+        """Raise PinCommandFailed if ``command`` has written what must not be published."""
         parts = self.tester.parts
         git = parts.workspaces.get_clone(self.head.base.remote).git
         diff = await read_diff(git, self.head.commit, commit)
@@ -115,6 +120,12 @@ class PinMover:
         problem = describe_findings(findings, rules.secrets)
         if any(map(is_workflow_file, diff)):
             problem = "it has changed a workflow"
+        if names_new_registry(before, await read_project_files(git, commit)):
+            problem = (
+                "it has written a registry into the lock file that was not there, such as your mirror. "
+                "Add `--registry` with the lock file's registry to the install command of the profile's "
+                "`setup`, or set `pin: []` and move the pin yourself."
+            )
         if problem:
             add_to_log(
                 self.tester.log, f"The result of the pin command is not published: {problem}"

@@ -1,4 +1,7 @@
-// Lets siblings stand in for packages: `node link.cjs npm` or `node link.cjs pnpm`, in the working tree.
+// Lets siblings stand in for packages: `node link.cjs PROGRAM SCRIPTS OPTION...`, in the working tree.
+//
+// PROGRAM is `npm` or `pnpm`, and gets the OPTIONs. SCRIPTS is `postponed` if the set-up has left out the install
+// scripts for the link to run them, and else `as-usual`.
 //
 // Each sibling of stand-ins.json is built and packed in a temporary copy, as for a release. The archives are then
 // installed in place of the pinned packages. Neither the siblings nor the project's tracked files change.
@@ -9,6 +12,7 @@ const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 
+const [projectProgram, projectScripts, ...projectOptions] = process.argv.slice(2);
 const standIns = readJson(path.join(__dirname, "stand-ins.json"));
 const archives = new Map();
 
@@ -16,22 +20,34 @@ function readJson(file) {
   return JSON.parse(fs.readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
 }
 
-// A shell is needed for the batch files of Windows. Commands have only checked names, and paths without spaces.
+// A shell is needed for the batch files of Windows. Words that may have spaces need `quote`.
 function run(folder, command) {
   console.log(`> ${command}`);
   execSync(command, { cwd: folder, stdio: "inherit" });
+}
+
+function quote(word) {
+  return `"${word}"`;
+}
+
+function inScratchFolder(action) {
+  const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "ecos-link-"));
+  try {
+    return action(scratch);
+  } finally {
+    fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+function findArchive(folder) {
+  return path.join(folder, fs.readdirSync(folder).find((file) => file.endsWith(".tgz")));
 }
 
 // Return the archive of a stand-in. In a circle of dependencies, the one that is still being built has none.
 function pack(standIn) {
   if (!archives.has(standIn)) {
     archives.set(standIn, undefined);
-    const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "ecos-link-"));
-    try {
-      archives.set(standIn, build(standIn, scratch));
-    } finally {
-      fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
-    }
+    archives.set(standIn, inScratchFolder((scratch) => build(standIn, scratch)));
   }
   return archives.get(standIn);
 }
@@ -50,15 +66,16 @@ function build(standIn, scratch) {
   if (scripts.build || scripts.prepare || scripts.prepack || program === "pnpm") {
     const needed = { ...manifest.dependencies, ...manifest.devDependencies, ...manifest.peerDependencies };
     const others = standIns.filter((other) => other.name in needed && pack(other));
-    install(program, folder, path.join(scratch, "links"), others);
+    const options = projectOptions.filter((option) => /^--(ignore-scripts$|registry=)/.test(option));
+    install(program, folder, path.join(scratch, "links"), others, options);
     if (scripts.build) run(folder, `${program} run build`);
   }
   run(folder, `${program} pack --pack-destination ..`);
-  return fs.readFileSync(path.join(scratch, fs.readdirSync(scratch).find((file) => file.endsWith(".tgz"))));
+  return fs.readFileSync(findArchive(scratch));
 }
 
 // Install the dependencies of the project in `folder`, with the stand-ins `chosen`. Their files go to `linksFolder`.
-function install(program, folder, linksFolder, chosen) {
+function install(program, folder, linksFolder, chosen, options) {
   fs.rmSync(linksFolder, { recursive: true, force: true });
   fs.mkdirSync(linksFolder, { recursive: true });
   const prefix = path.relative(folder, linksFolder).replaceAll(path.sep, "/");
@@ -68,16 +85,16 @@ function install(program, folder, linksFolder, chosen) {
     fs.writeFileSync(path.join(folder, file), pack(standIn));
     return { ...standIn, file };
   });
-  (program === "pnpm" ? installWithPnpm : installWithNpm)(folder, links, prefix);
+  (program === "pnpm" ? installWithPnpm : installWithNpm)(folder, links, options.map(quote).join(" "), prefix);
 }
 
-function installWithNpm(folder, links) {
+function installWithNpm(folder, links, options) {
   const specifiers = links.map((link) => `${link.name}@file:${link.file}`);
   // --force accepts a version outside the range of a peer dependency.
-  run(folder, ["npm install --no-save --force --no-audit --no-fund", ...specifiers].join(" "));
+  run(folder, ["npm install", ...specifiers, options, "--no-save --force --no-audit --no-fund"].join(" "));
   if (links.length === 0) return;
   // A dependent whose range excludes the stand-in got a copy of its own. Without it, Node finds the stand-in.
-  for (const location of Object.keys(readJson(path.join(folder, "node_modules/.package-lock.json")).packages)) {
+  for (const location of Object.keys(readInstalled(folder))) {
     const link = links.find(({ name }) => location.endsWith(`/node_modules/${name}`));
     if (link && !location.startsWith("..") && !link.exceptions.includes(location)) {
       fs.rmSync(path.join(folder, location), { recursive: true, force: true });
@@ -85,8 +102,30 @@ function installWithNpm(folder, links) {
   }
 }
 
+function readInstalled(folder) {
+  return readJson(path.join(folder, "node_modules/.package-lock.json")).packages;
+}
+
+// Do what npm has left out for `--ignore-scripts`.
+function runPostponedNpmScripts(folder, options) {
+  // An .npmrc may turn them off too, which `npm run` would not heed.
+  if (execSync(`npm config get ignore-scripts ${options}`, { cwd: folder }).toString().trim() === "true") return;
+  // npm builds a git dependency only while it packs it, and `npm rebuild` does not make up for that.
+  for (const [location, { resolved }] of Object.entries(readInstalled(folder))) {
+    const installed = path.join(folder, location);
+    if (!/^git[+:]/.test(resolved) || !fs.existsSync(installed)) continue;
+    inScratchFolder((scratch) => {
+      run(folder, `npm pack ${quote(resolved)} --pack-destination ${quote(scratch)} ${options}`);
+      run(scratch, `tar -xzf ${quote(path.basename(findArchive(scratch)))}`);
+      fs.cpSync(path.join(scratch, "package"), installed, { recursive: true });
+    });
+  }
+  run(folder, `npm rebuild ${options}`);
+  run(folder, "npm run --if-present prepare");
+}
+
 // Without its lock file, pnpm keeps the versions that are installed, and a hook can replace specifiers.
-function installWithPnpm(folder, links, prefix) {
+function installWithPnpm(folder, links, options, prefix) {
   const replacements = links.map((link) => ({ ...link, specifier: `file:${path.resolve(folder, link.file)}` }));
   const hook = `module.exports = { hooks: { readPackage: (manifest) =>
     (${replaceSpecifiers})(manifest, ${JSON.stringify(replacements)}) } };`;
@@ -97,13 +136,22 @@ function installWithPnpm(folder, links, prefix) {
   try {
     const isInstalled = fs.existsSync(path.join(folder, "node_modules"));
     if (!isInstalled && fs.existsSync(path.join(folder, "pnpm-lock.yaml"))) {
-      run(folder, "pnpm install --frozen-lockfile --ignore-scripts");
+      const others = options.replace(quote("--ignore-scripts"), "");
+      run(folder, `pnpm install --frozen-lockfile --ignore-scripts ${others}`);
     }
-    const options = `--config.lockfile=false --config.global-pnpmfile=${prefix}/hook.cjs`;
-    run(folder, `pnpm install --no-frozen-lockfile ${options}`);
+    const hookOptions = `--config.lockfile=false --config.global-pnpmfile=${prefix}/hook.cjs`;
+    run(folder, `pnpm install --no-frozen-lockfile ${options} ${hookOptions}`);
   } finally {
     if (settings) fs.writeFileSync(settingsFile, settings);
     else fs.rmSync(settingsFile, { force: true });
+  }
+}
+
+// pnpm builds only the packages that it adds. Its list of the installed versions stays.
+function removeUnbuiltPnpmPackages(folder) {
+  const packages = path.join(folder, "node_modules/.pnpm");
+  for (const name of fs.existsSync(packages) ? fs.readdirSync(packages) : []) {
+    if (name !== "lock.yaml") fs.rmSync(path.join(packages, name), { recursive: true, force: true });
   }
 }
 
@@ -123,5 +171,19 @@ function replaceSpecifiers(manifest, replacements) {
   return manifest;
 }
 
+function linkProject(options) {
+  install(projectProgram, process.cwd(), path.join(__dirname, "archives"), standIns, options);
+}
+
 standIns.forEach(pack);
-install(process.argv[2], process.cwd(), path.join(__dirname, "archives"), standIns);
+if (projectScripts !== "postponed") {
+  linkProject(projectOptions);
+} else if (projectProgram === "pnpm") {
+  // The install then runs all scripts. `pnpm rebuild` would install the pinned versions again.
+  removeUnbuiltPnpmPackages(process.cwd());
+  linkProject(projectOptions);
+} else {
+  // A member's script must wait until the member's own copy of the package is gone.
+  linkProject([...projectOptions, "--ignore-scripts"]);
+  runPostponedNpmScripts(process.cwd(), projectOptions.map(quote).join(" "));
+}

@@ -1,29 +1,29 @@
 """Plans the link of npm and pnpm, which the script ``link.cjs`` carries out."""
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from importlib import resources
 
-from bot.toolchains.node.package_json import MANIFEST, parse_json
+from bot.toolchains.node.options import IGNORE_SCRIPTS, list_link_options
+from bot.toolchains.node.package_json import read_manifest
 from bot.toolchains.node.specifiers import VERSION_PATTERN
 from bot.toolchains.toolchain import LINKS_FOLDER, Command, Link, LinkRequest, Pin, Toolchain
-from bot.toolchains.unchecked import as_table
+from bot.toolchains.unchecked import Table, as_table
 
 _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"
 _INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
-_RUN_POSTPONED_SCRIPTS: dict[str, tuple[Command, ...]] = {
-    "npm": (("npm", "rebuild"), ("npm", "run", "--if-present", "prepare")),
-    # The link's own `pnpm install` runs them. `pnpm rebuild` would install the pinned versions again.
-    "pnpm": (),
-}
 
 
 def plan_script_link(
-    toolchain: Toolchain, request: LinkRequest, list_exceptions: Callable[[Pin], list[str]]
+    toolchain: Toolchain,
+    request: LinkRequest,
+    members: Iterable[Table],
+    list_exceptions: Callable[[Pin], list[str]],
 ) -> Link:
     """Return the link that builds each stand-in, and installs it with the program of ``toolchain``.
 
-    ``list_exceptions`` names the places that keep their own version of a package, as the script expects them.
+    ``members`` are the manifests of the workspace's members. ``list_exceptions`` names the places that keep
+    their own version of a package, as the script expects them.
     """
     stand_ins = [
         {
@@ -40,23 +40,31 @@ def plan_script_link(
     }
     # pnpm would otherwise notice the link before it runs a script, and install the pinned version again.
     variables = {"pnpm_config_verify_deps_before_run": "false"}
-    installs = _list_installs_that_build(toolchain, request)
+    options = list_link_options(toolchain, request.setup)
+    # The project's own scripts may need the stand-ins' code. An install can only leave out all scripts or none.
+    manifests = (read_manifest(request.files), *members)
+    installs = list(filter(toolchain.is_install_command, request.setup))
+    postpones = (
+        bool(installs)
+        and IGNORE_SCRIPTS not in options
+        and any(map(_has_install_script, manifests))
+    )
+    scripts = "postponed" if postpones else "as-usual"
     return Link(
         files=files,
-        commands=(("node", _SCRIPT, toolchain.name),),
+        commands=(("node", _SCRIPT, toolchain.name, scripts, *options),),
         variables=variables,
-        replaced_setup={command: (*command, "--ignore-scripts") for command in installs},
-        postponed_setup=_RUN_POSTPONED_SCRIPTS[toolchain.name] if installs else (),
+        replaced_setup={command: (*command, IGNORE_SCRIPTS) for command in installs if postpones},
     )
 
 
-def _list_installs_that_build(toolchain: Toolchain, request: LinkRequest) -> list[Command]:
-    """List the set-up commands that run a script of the project itself, which may need the stand-ins' code."""
-    scripts = as_table(parse_json(request.files.texts.get(MANIFEST, "")).get("scripts"))
-    if _INSTALL_SCRIPTS.isdisjoint(scripts):
-        return []
-    installs = filter(toolchain.is_install_command, request.setup)
-    return [command for command in installs if "--ignore-scripts" not in command]
+def _has_install_script(manifest: Table) -> bool:
+    return not _INSTALL_SCRIPTS.isdisjoint(as_table(manifest.get("scripts")))
+
+
+def build_refusal(message: str) -> tuple[Command, ...]:
+    """Return the commands of a link or a move that is impossible. They print ``message``, and fail."""
+    return (("node", "--eval", "console.error(process.argv[1]); process.exit(1)", message),)
 
 
 def is_other_series(version: str, pinned: str) -> bool:

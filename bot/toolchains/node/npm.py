@@ -1,17 +1,20 @@
 """The row of npm."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
 from functools import partial
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
-from bot.toolchains.node.link import is_other_series, plan_script_link
+from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
 from bot.toolchains.node.npm_lock import (
+    build_graph,
     get_installed_name,
     get_specifier,
     moves_only_in_lock,
     read_entries,
 )
+from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
     find_package_pin,
@@ -94,9 +97,16 @@ class Npm(Toolchain):
                 if name == pin.package and is_other_series(specifier, pin.current)
             ]
 
-        return plan_script_link(self, request, list_exceptions)
+        members = _read_members(request.files).values()
+        link = plan_script_link(self, request, members, list_exceptions)
+        for stand_in in request.stand_ins:
+            if refusal := _refuse_override(request.files, stand_in.pin.package):
+                return replace(link, commands=refusal)
+        return link
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        if refusal := _refuse_override(files, pin.package):
+            return PinMove(commands=refusal)
         members = _read_members(files)
         edits = move_in_manifests(files, members, pin.package, target)
         if not _has_lock(files):
@@ -139,6 +149,12 @@ class Npm(Toolchain):
         )
         return PinMove(edits, commands)
 
+    def add_setup_options(self, command: Command, setup: Sequence[Command]) -> Command:
+        return (*command, *list_move_options(self, setup)) if command[0] == self.name else command
+
+    def list_registries(self, files: ProjectFiles) -> set[str]:
+        return build_graph(read_entries(_read_lock(files))).registries
+
     def moves_only_pins(
         self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
     ) -> bool:
@@ -149,6 +165,18 @@ def _moves_only_in_file(packages: Collection[str], path: str, before: str, after
     if path in _LOCK_FILES:
         return moves_only_in_lock(parse_json(before), parse_json(after), packages)
     return f"/{path}".endswith(f"/{MANIFEST}") and moves_only_in_manifest(before, after, packages)
+
+
+def _refuse_override(files: ProjectFiles, package: str) -> tuple[Command, ...]:
+    """Return a refusal if an override gives ``package`` a version of its own, since npm then installs no other."""
+    for key, value in as_table(read_manifest(files).get("overrides")).items():
+        specifier = value if isinstance(value, str) else get_text(as_table(value), ".")
+        if f"{key}@".startswith(f"{package}@") and specifier and not specifier.startswith("$"):
+            return build_refusal(
+                f"ecos cannot link or move {package}, since `overrides` in {MANIFEST} sets its version. "
+                f'Set the version among the dependencies, and write "${package}" as the override.'
+            )
+    return ()
 
 
 def _has_lock(files: ProjectFiles) -> bool:

@@ -77,7 +77,7 @@ def moves_only_in_lock(before: Table, after: Table, packages: Collection[str]) -
             )
             for folder in folders
         )
-        and changes_only_needed(_build_graph(old), _build_graph(new), packages)
+        and changes_only_needed(build_graph(old), build_graph(new), packages)
         # The format 2 repeats its entries for npm 6, which must not get other packages.
         and _list_downloads(_read_nested_entries(after))
         <= _list_downloads(_read_nested_entries(before)) | _list_downloads(new)
@@ -99,7 +99,7 @@ def _list_downloads(entries: Mapping[str, Table]) -> set[tuple[LockedPackage, st
     }
 
 
-def _build_graph(entries: Mapping[str, Table]) -> LockGraph:
+def build_graph(entries: Mapping[str, Table]) -> LockGraph:
     packages = {location: _identify(location, entry) for location, entry in entries.items()}
     sources = {package.source for package in packages.values()}
     graph = LockGraph(registries={DEFAULT_REGISTRY})

@@ -1,13 +1,14 @@
 """The row of pnpm."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import partial
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
-from bot.toolchains.node.link import is_other_series, plan_script_link
+from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
 from bot.toolchains.node.npm_lock import format_specifier
+from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
     find_package_pin,
@@ -38,7 +39,7 @@ from bot.toolchains.toolchain import (
     Proposal,
     Toolchain,
 )
-from bot.toolchains.unchecked import Table, get_text
+from bot.toolchains.unchecked import Table, as_table, get_text
 
 _LOCK_FILE = "pnpm-lock.yaml"
 _SETTINGS_FILE = "pnpm-workspace.yaml"
@@ -95,9 +96,16 @@ class Pnpm(Toolchain):
                 and is_other_series(dependency.package.version, pin.current)
             ]
 
-        return plan_script_link(self, request, list_exceptions)
+        members = read_members(request.files, _read_settings(request.files).get("packages"))
+        link = plan_script_link(self, request, members.values(), list_exceptions)
+        for stand_in in request.stand_ins:
+            if refusal := _refuse_override(request.files, stand_in.pin.package):
+                return replace(link, commands=refusal)
+        return link
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
+        if refusal := _refuse_override(files, pin.package):
+            return PinMove(commands=refusal)
         members = read_members(files, _read_settings(files).get("packages"))
         edits = move_in_manifests(files, members, pin.package, target)
         settings = files.texts.get(_SETTINGS_FILE, "")
@@ -131,6 +139,12 @@ class Pnpm(Toolchain):
         )
         return PinMove(edits, commands)
 
+    def add_setup_options(self, command: Command, setup: Sequence[Command]) -> Command:
+        return (*command, *list_move_options(self, setup)) if command[0] == self.name else command
+
+    def list_registries(self, files: ProjectFiles) -> set[str]:
+        return read_graph(parse_yaml(files.texts.get(_LOCK_FILE, ""))).registries
+
     def moves_only_pins(
         self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
     ) -> bool:
@@ -146,6 +160,22 @@ def _moves_only_in_file(packages: Collection[str], path: str, before: str, after
     if path == _SETTINGS_FILE:
         return moves_only_in_settings(before, after, packages)
     return f"/{path}".endswith(f"/{MANIFEST}") and moves_only_in_manifest(before, after, packages)
+
+
+def _refuse_override(files: ProjectFiles, package: str) -> tuple[Command, ...]:
+    """Return a refusal if ``package`` has an override, which pnpm would install instead of any other version."""
+    manifest = read_manifest(files)
+    tables = (
+        _read_settings(files).get("overrides"),
+        as_table(manifest.get("pnpm")).get("overrides"),
+        manifest.get("resolutions"),
+    )
+    if not any(package in as_table(table) for table in tables):
+        return ()
+    return build_refusal(
+        f"ecos cannot link or move {package}, since an override in {_SETTINGS_FILE} or {MANIFEST} "
+        "sets its version. Remove the override, or give the profile its own `link` and `pin`."
+    )
 
 
 def _read_settings(files: ProjectFiles) -> Table:
