@@ -16,6 +16,7 @@ from benchmarks import (
     against,
     agents,
     checks,
+    commit_test,
     core,
     crews,
     dashboard,
@@ -62,6 +63,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "scan": scan.run,
     "run": run.run,
     "push-check": push_check.run,
+    "commit-test": commit_test.run,
 }
 SIZES = {
     "run": replace(FULL, repetitions=1),
@@ -86,6 +88,7 @@ def main() -> int:
         size = replace(size, repetitions=said.repetitions)
     if said.folder:
         size = replace(size, folder=said.folder)
+    size = replace(size, repository=said.repository)
     load, started = os.getloadavg()[0], time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     measure = (
         partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
@@ -107,6 +110,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")
     parser.add_argument("--folder", type=Path, help="where ledgers are written; a real disk")
+    parser.add_argument("--repository", type=Path, help="a clone of a uv project, for commit-test")
     parser.add_argument("--against", metavar="REVISION", help="run both in turn, and tell ratios")
     parser.add_argument("--tiny", action="store_true", help="only show that it runs")
     return parser.parse_args()

@@ -104,7 +104,7 @@ async def _prepare_case(folder: Path, changed: int, files: int) -> Case:
         IssueRef(RepoName("acme", "api"), 1), "Edit", rules=RULES
     )
     await workspace.prepare()
-    _run_git(folder, "clone", "--quiet", str(origin.path(REPO)), "checkout")
+    run_git(folder, "clone", "--quiet", str(origin.path(REPO)), "checkout")
     return Case(
         name=f"{changed} of {files} files",
         changed=range(0, files, files // changed),
@@ -133,10 +133,10 @@ def _measure_git(case: Case, repetition: int) -> Measures:
     measures: Measures = {}
     _edit_files(case.checkout, case.changed, repetition)
     with _record_time(measures, "collect_ms"):
-        _run_git(case.checkout, "add", "--all")
-        _run_git(case.checkout, "commit", "--quiet", "--message=Edit")
+        run_git(case.checkout, "add", "--all")
+        run_git(case.checkout, "commit", "--quiet", "--message=Edit")
     with _record_time(measures, "check_ms"):
-        _run_git(case.checkout, "diff", case.base, "HEAD")
+        run_git(case.checkout, "diff", case.base, "HEAD")
     return measures
 
 
@@ -162,7 +162,7 @@ def _edit_files(folder: Path, numbers: range, repetition: int) -> None:
         (folder / _name_file(number)).write_bytes(_invent_source(number) + line.encode())
 
 
-def _run_git(folder: Path, *arguments: str) -> None:
+def run_git(folder: Path, *arguments: str) -> str:
     settings = ("-c", "user.name=Ann", "-c", "user.email=ann@example.org", "-c", "gc.auto=0")
     command = ["git", *settings, *arguments]
-    subprocess.check_output(command, cwd=folder, env=plain_environment())
+    return subprocess.check_output(command, cwd=folder, env=plain_environment(), text=True).strip()

@@ -1,6 +1,7 @@
 """Every benchmark runs, in its smallest size, and prints one object of the promised shape. Figures are not judged."""
 
 import json
+import os
 import re
 import subprocess
 import sys
@@ -65,6 +66,7 @@ ROWS = {
     "teams": {"cold", "warm", "greedy", "capacity 3", "capacity 1000", "team", "heuristic"},
     "run": {"time", "writes", "together", "separate"},
     "push-check": {"2 of 10 files", "2 of 100 files", "10 of 100 files"},
+    "commit-test": {"runner"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}
     | {"new searches", "before adoption"}
@@ -95,6 +97,11 @@ ROWS = {
 }
 
 
+def add_uv_to_path() -> dict[str, str]:
+    folders = (str(ROOT / ".venv" / "uv" / "bin"), os.environ["PATH"])
+    return os.environ | {"PATH": os.pathsep.join(folders)}
+
+
 def measured(name: str, folder: Path) -> dict[str, Any]:
     command = [
         sys.executable,
@@ -106,7 +113,9 @@ def measured(name: str, folder: Path) -> dict[str, Any]:
         "--folder",
         str(folder),
     ]
-    told = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    told = subprocess.run(
+        command, cwd=ROOT, capture_output=True, text=True, check=False, env=add_uv_to_path()
+    )
     assert told.returncode == 0, told.stderr
     report: dict[str, Any] = json.loads(told.stdout)
     return report

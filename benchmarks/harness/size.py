@@ -35,6 +35,8 @@ class Size:
     """Issues in its plan whose person looks only now and then."""
     diffs: tuple[tuple[int, int], ...] = ((10, 500), (10, 50_000), (1_000, 50_000))
     """Numbers of changed files in ``push-check``, each with the number of all files."""
+    repository: Path | None = None
+    """The clone whose newest commit ``commit-test`` tests. Without one, it invents a project with one test."""
     folder: Path | None = None
     is_tiny: bool = False
     """Whether ``--tiny`` chose this size. A comparison of revisions passes that flag on."""
