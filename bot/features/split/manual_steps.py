@@ -66,14 +66,14 @@ class _StepAdder:
         return replace(self._proposal, issues=issues, left_out=left_out)
 
     def _list_marked_lines(self) -> list[FactId]:
-        """List the open lines that the plan, or the proposal that a wish revises, marks as manual."""
+        """List the open lines that are marked as manual: by the proposal that a wish revises, or else by the plan."""
         earlier = self._brief.wish.earlier if self._brief.wish else None
-        earlier_steps = [issue for issue in earlier.issues if issue.is_manual] if earlier else []
+        earlier_issues = earlier.issues if earlier else ()
+        earlier_marks = {line: issue.is_manual for issue in earlier_issues for line in issue.lines}
         return [
             line
             for line, start in self._start_by_line.items()
-            if self._splitter.is_manual((start,))
-            or any(line in step.lines for step in earlier_steps)
+            if earlier_marks.get(line, self._splitter.is_manual((start,)))
         ]
 
     def _keep_plans_mark(self, issue: ProposedIssue) -> ProposedIssue:

@@ -249,3 +249,22 @@ def test_wish_that_rewrites_a_step_keeps_it_manual_and_adds_no_second_one():
         ("Ship", True),
         ("Show it", False),
     ]
+
+
+def test_wish_leaves_a_step_to_the_agents_if_the_person_has_removed_its_mark():
+    def answer(job):
+        if job.brief.wish is None:
+            return (), answer_with((ADD, SHOW), LeftOut("T2", "A release", Verdict.PERSON))
+        reworded = propose("N3", "Ship", "T2", quote="Release (manual)")
+        revised = apply_revision(job.brief.wish.earlier, Revision((reworded,)))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=revised)
+
+    world = SplitHarness(SimulationSettings(crew=answer))
+    world.rewrite("anna", HERE, PHASES.format("Release (manual)"))
+    world.tell("/ecos split")
+    world.change(("manual: yes", "manual: no"))
+
+    world.tell("/ecos split call the release Ship")
+
+    issues = comment.parse_proposal(world.proposal().body).issues
+    assert [issue.is_manual for issue in issues] == [False, False, False]
