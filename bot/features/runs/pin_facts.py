@@ -26,6 +26,9 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, PinStage
 
+MAX_TRIES_PER_HEAD = 5
+"""The number of pin commits on one head whose results are kept. Each is reported before its push, which may fail."""
+
 
 @kind("pins-called")
 class PinsCalled(FeatureInbound):
@@ -132,21 +135,25 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _fold_commit_tested(branch: State, fact: CommitTested, index: Index, now: Instant) -> None:
-    """Store a result in place of an earlier one for its commit, or for another try to move the same pins."""
-    new = fact.result
     tests = get_pull_tests(fact.item, branch)
-    results = [
-        result
-        for result in tests.results
-        if result.commit != new.commit
-        and not (new.moved_from and result.moved_from == new.moved_from)
-    ]
-    results.append(new)
+    results = add_result(tests.results, fact.result)
+    PULL_TESTS.put(branch, fact.item, replace(tests, results=results), index)
+
+
+def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[CommitResult, ...]:
+    """Return a pull request's results with ``new`` in place of an earlier one for its commit, and within the limits."""
+    same_commit = next((result for result in earlier if result.commit == new.commit), None)
+    if same_commit and not new.moved_from:
+        new = replace(new, moved_from=same_commit.moved_from, moved_pins=same_commit.moved_pins)
+    results = [*(result for result in earlier if result is not same_commit), new]
+    tries = [result for result in results if new.moved_from and result.moved_from == new.moved_from]
+    if len(tries) > MAX_TRIES_PER_HEAD:
+        results.remove(tries[0])
     if len(results) > MAX_RESULTS_PER_PULL:
         # Without the last result that needed stand-ins, nothing would hold the merge.
         last_with_stand_ins = [result for result in results if result.stand_ins][-1:]
         results.remove(next(result for result in results if result not in last_with_stand_ins))
-    PULL_TESTS.put(branch, fact.item, replace(tests, results=tuple(results)), index)
+    return tuple(results)
 
 
 def _fold_undelivered_result(
