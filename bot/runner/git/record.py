@@ -54,6 +54,8 @@ class WorkspaceRecord:
     """Whether git's index has ``conflicts`` as unmerged, so that an agent can resolve them with ``git add``."""
     had_conflicts: bool = False
     """Whether merging the base had conflicts. If so, even leaving ``start`` unchanged is a decision of the agent."""
+    has_sibling_path: bool = False
+    """Whether the last check found a new path to a sibling in a manifest or lock file."""
     busy: bool = False
     """Whether the files may be half written. If so, all work is in ``commit``, and the files are restored from it."""
     set_up: bool = False

@@ -148,9 +148,13 @@ class Workspace:
 
     @property
     def commit_to_set_up(self) -> str:
-        """The commit whose files the set-up gets. It could not read a file with conflict markers."""
+        """The commit whose files the set-up gets.
+
+        It could not read a file with conflict markers, and a refused path to a sibling would hide that sibling's pin.
+        """
         record = self._record
-        return (record.pushed or record.base) if record.conflicts else record.commit
+        is_unfit = record.conflicts or record.has_sibling_path
+        return (record.pushed or record.base) if is_unfit else record.commit
 
     @property
     def head_commit(self) -> str:
@@ -462,14 +466,17 @@ class Workspace:
             }
             diffs_by_parent = {parent: diffs[parent] for parent in record.parents}
             rules = replace(self._rules, siblings=self.siblings)
+            findings = await check_changes(
+                self._clone.git, diffs_by_parent, workspace_findings, rules
+            )
+            record.has_sibling_path = PathProblem.SIBLING_PATH in findings.values()
+            self._save_record(busy=record.busy)
             return CheckedChanges(
                 commit=record.commit,
                 files=tuple(diffs[record.base]),
                 unpublished=tuple(diffs[record.start]),
                 edited=bool(diffs[record.start]) or record.had_conflicts,
-                findings=await check_changes(
-                    self._clone.git, diffs_by_parent, workspace_findings, rules
-                ),
+                findings=findings,
             )
 
     async def has_changed_since(self, commit: str) -> bool:

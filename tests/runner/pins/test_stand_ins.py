@@ -20,6 +20,7 @@ from tests.runner.pins.harness import (
     open_pinned_plan,
 )
 from tests.toolchains.kits.submodules import SubmoduleKit
+from tests.toolchains.kits.uv import UvKit
 
 pytestmark = pytest.mark.anyio
 
@@ -141,3 +142,17 @@ async def test_stand_in_and_private_dependency_work_inside_bubblewrap(tmp_path):
         plan.machine.configure(bubblewrap=SharedPaths(write=(str(plan.lab.scripts.folder),)))
 
         assert await plan.run_once() == ["pull-request", "pull-request"]
+
+
+@pytest.mark.long
+async def test_agent_keeps_its_stand_in_after_its_path_to_the_sibling_was_refused(tmp_path):
+    async with open_pinned_plan(tmp_path, UvKit) as plan:
+        undo = "git checkout origin/main -- pyproject.toml uv.lock"
+        test = " ".join(plan.kit.test[0])
+        plan.run_after_agent(
+            f'if [ "$ECOS_ATTEMPT" = 1 ]; then uv add ../api; else {undo} && {test}; fi'
+        )
+
+        assert await plan.run_once() == ["pull-request", "refused", "pull-request"]
+
+        assert "ecos has linked it already" in plan.read_prompts()[1]
