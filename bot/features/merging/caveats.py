@@ -15,16 +15,18 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.model import State
 from bot.vocabulary import IssueId
+from bot.work.manual_steps import is_manual_step
 
 
 class CaveatKind(StrEnum):
-    """What is unfinished about a pull request. ``MISSING`` is about an issue of the plan."""
+    """What is unfinished about a pull request. ``MISSING`` and ``MANUAL_STEP`` are about an issue of the plan."""
 
     REPAIR_RUNS = "repair-runs"
     CHANGES_REQUESTED = "changes-requested"
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
     MISSING = "missing"
+    MANUAL_STEP = "manual-step"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +52,9 @@ def list_missing_issues(
     state = audience.state
     included = {issue for pull in pulls for issue in list_issues_of_pull(pull, state)}
     return [
-        MergeCaveat(part, CaveatKind.MISSING)
+        MergeCaveat(
+            part, CaveatKind.MANUAL_STEP if is_manual_step(part, state) else CaveatKind.MISSING
+        )
         for part in sorted(set(parts) - included)
         if audience.is_open(part) and not is_pull(part, audience)
         if not audience.work.find_open_child_work_items(part)

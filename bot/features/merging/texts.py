@@ -14,7 +14,7 @@ from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
-from bot.state.feature_tables.pull_tests import find_pin_stage
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, PinStage
 
@@ -87,6 +87,9 @@ def describe_stage(
         words := describe_pin_stage(pinned.pull, pinned.head, audience, language)
     ):
         return words
+    result = find_commit_result(pinned.pull, pinned.head, audience.state)
+    if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
+        return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
     return TEXTS[language].stage(stage=pinned.stage.value, command=command)
 
 

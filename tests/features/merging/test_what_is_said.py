@@ -10,6 +10,7 @@ from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
+from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.joint_runs_harness import request_merge
@@ -158,3 +159,15 @@ def test_french_merge_page_names_the_dependency_and_the_changed_pull_request():
     shown = anna.json(page)["shown"]
     desk.do(acts.Push, SECOND)
     assert f"changement dans gerivdb/{SECOND}" in anna.post(page, shown=shown).text
+
+
+def test_merge_list_says_that_a_manual_step_is_the_persons_own():
+    harness = JointHarness()
+    step = harness.add(API, harness.issue)
+    harness.does(acts.AddLabel, "anna", step, MANUAL_STEP_LABEL)
+    harness.join(harness.job())
+    harness.settle()
+
+    [warning] = list_warnings(harness)
+
+    assert warning.startswith(f"gerivdb/{step} is a step for you.")

@@ -11,6 +11,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import ApiTokenGrant
 from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.vocabulary import RepoName, Visibility
+from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.features.claims.harness import AGENTS
 from tests.features.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
@@ -134,3 +135,15 @@ def test_texts_of_a_private_blocker_reach_the_prompt_only_with_share_code(is_sha
 
     assert f"joined {pull}" in prompt
     assert [text in prompt for text in ("Adds half()", "Pass cents")] == [is_shared] * 2
+
+
+def test_prompt_has_the_work_before_a_persons_step_that_the_issue_waited_for():
+    crew = JointHarness()
+    release = crew.add(API, crew.issue)
+    crew.does(acts.AddLabel, "anna", release, MANUAL_STEP_LABEL)
+    waiting = crew.add(WEB, release)
+    join_next_issue(crew, "Adds half()")
+    crew.finish(acts.MergePull, API)
+    crew.does(acts.CloseIssue, "anna", release)
+
+    assert "> Adds half()\n" in read_next_prompt(crew, waiting)

@@ -68,6 +68,8 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
 
     await plan.skip_time_until(lambda: plan.is_merged(APP_PULL))
     assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main")
+    note = (await plan.find_request_row()).note
+    assert f"{plan.get_branch().head[:7]}` that moved its pins" in note
 
 
 async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(submodule):

@@ -14,6 +14,8 @@ from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.endings import get_end_reason
+from bot.work.graph import find_reachable
+from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel
 
@@ -30,16 +32,20 @@ def list_blockers(
     """List what ``item`` waits for, and then all that it or ``joined_issues`` depend on, even if it is finished.
 
     The finished and joined issues within those dependencies come last, since they did the work of a sub-plan.
+    A person's step, such as a release, brings its own dependencies, since it has no work to build on.
     """
     state = work.state
-    dependencies = [
-        dependency.item
-        for issue in (item, *joined_issues)
-        for dependency in (
-            *work.find_blockers(issue),
-            *work.find_own_and_inherited_dependencies(issue),
-        )
-    ]
+
+    def list_dependencies(issue: IssueId) -> list[IssueId]:
+        found = (*work.find_blockers(issue), *work.find_own_and_inherited_dependencies(issue))
+        return [dependency.item for dependency in found]
+
+    def look_behind_step(issue: IssueId) -> list[IssueId]:
+        return list_dependencies(issue) if is_manual_step(issue, state) else []
+
+    direct = [other for issue in (item, *joined_issues) for other in list_dependencies(issue)]
+    behind_steps = [other for issue in direct for other in find_reachable(issue, look_behind_step)]
+    dependencies = [*direct, *behind_steps]
     finished_parts = (
         part
         for dependency in dict.fromkeys(dependencies)
