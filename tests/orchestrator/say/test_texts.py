@@ -42,7 +42,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "run.need": ("", *InterventionReason),
     "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),
-    "verdict_title.verdict": ("done", "person", "postponed", "question"),
+    "verdict_title.verdict": ("done", "postponed", "question"),
     "progress.status": ("blocked",),
     "row.differs": (["title"],),
     "row.verdict": tuple(ReferenceVerdict),
@@ -96,6 +96,7 @@ STRINGS = {
     "CommandsHandled.digests": "digests of commands",
     "CommandsHandled.mistaken": "some of the same digests",
     "CrewAnswered.step": "one of our own steps",
+    "MergeHeadMoved.head": "the id of a commit",
     "DraftFailed.trouble": "written by earlier versions only",
     "DraftTextRecorded.trouble": "what a model's provider said, for the operator alone",
 }
