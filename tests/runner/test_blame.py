@@ -218,12 +218,9 @@ async def test_explicitly_named_issue_is_worked_on_despite_a_failing_base_branch
 @long
 async def test_setup_failure_caused_by_the_agents_change_is_given_to_the_agent_to_fix(machine):
     machine.configure(setup=(("sh", "-c", PASSES_WITHOUT_BROKEN),))
-    assert await machine.run_once("touch broken") == ["pull-request"]
-    machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
-    machine.lab.comment("shop/api#2", "/ecos repair")
+    agent = f"if grep -q 'the set-up command exited'; then rm broken && {WORK}; else touch broken; fi"
 
-    agent = f"grep -q 'the set-up command exited' && rm broken && {WORK}"
-    assert await machine.run_once(agent) == ["pull-request"]
+    assert await machine.run_once(agent) == ["tests-failed", "pull-request"]
 
 
 @long
