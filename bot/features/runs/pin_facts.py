@@ -136,8 +136,11 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 def _fold_commit_tested(branch: State, fact: CommitTested, index: Index, now: Instant) -> None:
     tests = get_pull_tests(fact.item, branch)
-    results = add_result(tests.results, fact.result)
-    PULL_TESTS.put(branch, fact.item, replace(tests, results=results), index)
+    tests = replace(tests, results=add_result(tests.results, fact.result))
+    # The release exists by now, although ecos may not see the commit that pins it for a while.
+    if fact.result.moved_pins and tests.obstacle and tests.obstacle.stage is PinStage.RELEASE:
+        tests = replace(tests, obstacle=None)
+    PULL_TESTS.put(branch, fact.item, tests, index)
 
 
 def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[CommitResult, ...]:

@@ -151,6 +151,7 @@ async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path
         operator = get_operator_token_path(tmp_path).read_text("utf-8").strip()
         shown = log + environment + files["git.txt"]
         assert [secret for secret in (TOKEN, operator, *others.values()) if secret in shown] == []
-        assert (log.count("\nPATH="), log.count("\nECOS_TOKEN=***\n")) == (3, 1)
+        # The set-up runs for the agent, and again for the tests.
+        assert (log.count("\nPATH="), log.count("\nECOS_TOKEN=***\n")) == (4, 1)
         assert "ECOS_DATA_DIR" not in seen
         assert seen["ECOS_TOKEN"] not in log

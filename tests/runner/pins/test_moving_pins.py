@@ -236,6 +236,20 @@ async def test_person_is_asked_for_a_release_and_failed_ci_starts_no_repair_mean
 
 
 @pytest.mark.long
+async def test_person_is_no_longer_asked_for_a_release_once_a_pin_commit_is_reported(released):
+    plan = released
+    assert await plan.run_once() == []
+    assert "release api" in await plan.run_command("brief")
+
+    passed = PassedTests(commit="1" * 40, base=plan.run_git("web", "rev-parse", "main"))
+    moved = (PinTarget("api", "1.1.0"),)
+    report = ReportPins(PROFILE, APP_PULL, plan.get_branch().head, passed, moved)
+    assert await plan.machine.parts.bot.call(REPORT_PINS, report)
+
+    assert "release api" not in await plan.run_command("brief")
+
+
+@pytest.mark.long
 async def test_tags_of_older_commits_pre_releases_and_other_packages_are_no_release(released):
     plan = released
     library = await plan.clone("api")
