@@ -23,8 +23,7 @@ class SiblingNote:
     """What an agent is told of one sibling."""
 
     name: str
-    commit: str = ""
-    """It is empty in a dry run, which fetches nothing."""
+    commit: str
     is_unmerged: bool = False
     package: str = ""
     """The pinned package for which the sibling stands in, if there is one."""
@@ -36,8 +35,6 @@ def render_siblings_section(siblings: Sequence[SiblingNote]) -> str:
 
 
 def _describe_sibling(sibling: SiblingNote) -> str:
-    if not sibling.commit:
-        return f"`../{sibling.name}`"
     content = "unmerged work" if sibling.is_unmerged else "its default branch"
     sentence = f"`../{sibling.name}` has {content} at commit {sibling.commit[:12]}."
     return (

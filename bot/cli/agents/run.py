@@ -30,10 +30,9 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
-from bot.runner.libraries.siblings import SiblingFetcher
+from bot.runner.libraries.surroundings import preview_siblings
 from bot.runner.parts import RunnerParts
 from bot.runner.profile_changes import watch_profile
-from bot.runner.prompt_siblings import SiblingNote
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
@@ -310,9 +309,8 @@ async def _describe_planned_job(
 ) -> dict[str, Any]:
     """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
     workspace = await parts.get_workspace(job)
-    quiet_parts = replace(parts, report=lambda _: None)  # With --json, the output is one object.
-    siblings = await SiblingFetcher(quiet_parts, job.repository).list_folder_names([job.number])
-    folders = tuple(workspace.path.with_name(name) for name in siblings)
+    siblings = await preview_siblings(parts, job, workspace)
+    folders = tuple(sorted(workspace.path.with_name(sibling.name) for sibling in siblings))
     launch = replace(parts.build_launch_job(job, workspace), siblings=folders)
     profile = parts.profile
     return {
@@ -324,7 +322,7 @@ async def _describe_planned_job(
         "setup": [*map(launch.wrap_command, profile.setup_commands_for(job.repository))],
         "command": launch.build_agent_command(),
         "test": [*map(launch.wrap_command, profile.test_commands_for(job.repository))],
-        "prompt": parts.build_prompt(job, context, siblings=[*map(SiblingNote, siblings)]),
+        "prompt": parts.build_prompt(job, context, siblings=siblings),
     }
 
 

@@ -67,12 +67,6 @@ class SiblingFetcher:
             )
         return copies
 
-    async def list_folder_names(self, issues: Sequence[int]) -> list[str]:
-        """List the sibling folders that the work on ``issues`` would get, without fetching them. Raises Outage."""
-        return sorted(
-            sibling.repository.partition("/")[2] for sibling in await self._select_siblings(issues)
-        )
-
     async def _request_siblings(self, issues: Sequence[int]) -> runs.SiblingRepositories:
         """Ask the bot which siblings are allowed and which are withheld for the work on ``issues``."""
         profile = self._parts.profile

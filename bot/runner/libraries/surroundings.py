@@ -4,13 +4,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from bot.errors import Outage
+from bot.features.runs.arguments import RunnerJob
 from bot.features.runs.pin_arguments import PassedTests, PinnedPackage, SiblingCommit
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy
+from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.addresses import find_unreadable_dependency
 from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies
-from bot.runner.libraries.siblings import Sibling, SiblingsUnavailable
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, plan_link
 from bot.runner.parts import RunnerParts
 from bot.runner.prompt_siblings import SiblingNote
@@ -79,16 +81,38 @@ class Surroundings:
         )
 
     def describe_for_agent(self) -> list[SiblingNote]:
-        packages = {row.sibling.name: row.pin.package for row in self.stand_ins}
-        return [
-            SiblingNote(
-                name=sibling.name,
-                commit=sibling.commit,
-                is_unmerged=sibling.is_unmerged,
-                package=packages.get(sibling.name, ""),
-            )
-            for sibling in self.siblings
-        ]
+        return _describe_siblings(self.siblings, self.stand_ins)
+
+
+def _describe_siblings(
+    siblings: Sequence[Sibling], stand_ins: Sequence[PinnedSibling]
+) -> list[SiblingNote]:
+    packages = {row.sibling.name: row.pin.package for row in stand_ins}
+    return [
+        SiblingNote(
+            name=sibling.name,
+            commit=sibling.commit,
+            is_unmerged=sibling.is_unmerged,
+            package=packages.get(sibling.name, ""),
+        )
+        for sibling in siblings
+    ]
+
+
+async def preview_siblings(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace
+) -> list[SiblingNote]:
+    """Return what the agent of ``job`` would be told of its siblings, without making a workspace. Raises Outage."""
+    siblings = await SiblingFetcher(parts, job.repository, is_quiet=True).fetch([job.number])
+    if not siblings:
+        return []
+    clone = parts.workspaces.get_clone(workspace.remote)
+    tip = await clone.fetch_tip(
+        workspace.remote, job.joint.branch if job.joint else workspace.branch
+    )
+    files = await read_project_files(clone.git, tip) if tip else ProjectFiles()
+    stand_ins = await find_pinned_siblings(parts, job.repository, files, siblings)
+    return _describe_siblings(siblings, stand_ins)
 
 
 async def gather_surroundings(
