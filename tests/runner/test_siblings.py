@@ -47,9 +47,10 @@ async def test_base_branch_is_tested_with_sibling_copies_of_closed_blockers_repo
         blocker = machine.lab.open("api", "Add a table")
         machine.lab.open("web", "Show it", f"Depends-On: {blocker}")
         machine.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
-        test = "test -d ../api && test ! -e wrong.txt"
+        passed_in = tmp_path / "passed-in.txt"
+        test = f"test -d ../api && test ! -e wrong.txt && pwd > '{passed_in}'"
         assert await machine.run_once("touch wrong.txt", test, attempts=1) == ["tests-failed"]
-        assert len([*tmp_path.glob("runner/work/*/wbase/api")]) == 1
+        assert "/wbase/" in passed_in.read_text()
 
 
 async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_reason(
