@@ -126,7 +126,7 @@ async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):
 
     assert "since `git push` fails" in (await plan.find_request_row()).note
     [job] = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
-    assert len(job.finished_commits) == 1
+    assert len(job.finished_commits) == 2, "either try may have reached GitHub after all"
 
 
 @pytest.mark.long
