@@ -112,7 +112,6 @@ async def test_pull_request_whose_attempt_never_reported_it_still_gets_its_pin(
     assert [bool(row.pins) for row in listed.pulls] == [False, True]
 
 
-@pytest.mark.long
 async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):
     plan = submodule
     await plan.run_once()
@@ -360,7 +359,6 @@ async def test_commit_of_a_person_that_breaks_the_tests_asks_for_no_release(rele
     assert "release api" not in await plan.run_command("brief")
 
 
-@pytest.mark.long
 async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(released, tmp_path):
     plan = released
     await plan.release()

@@ -119,7 +119,6 @@ async def test_private_dependency_is_not_served_to_a_public_repository_and_acces
         assert "has no access to the git dependency shop/api" in brief
 
 
-@pytest.mark.long
 async def test_served_copy_takes_no_push_and_its_address_is_refused_in_any_file(tmp_path):
     async with open_pinned_plan(tmp_path, SubmoduleKit) as plan:
         plan.machine.configure(allow=("*",))
