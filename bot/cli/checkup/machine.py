@@ -5,7 +5,6 @@ people's texts or a secret, and whether the bot runs.
 """
 
 import os
-import shutil
 from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 
@@ -29,17 +28,13 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.model import State
 from bot.state.views import list_parked_causes
+from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.system.private_files import (
     format_restrict_command,
     format_restrict_key_command,
     is_exposed,
 )
 
-BYTES_PER_MB = 1_000_000
-DISK_FULL_BYTES = 10 * BYTES_PER_MB
-"""The free disk space below which the next writes fail."""
-DISK_LOW_BYTES = 500 * BYTES_PER_MB
-"""The free disk space below which writes may soon fail."""
 _VALID_SETTINGS = {
     "ECOS_APP_ID": "1",
     PRIVATE_KEY_VARIABLE: "a key",
@@ -161,19 +156,15 @@ def check_disk(environment: Mapping[str, str]) -> DoctorFinding:
     There must also be room for a backup, which is as large as the ledger.
     """
     path = find_ledger_to_read(get_data_dir(environment)).absolute()
-    existing_path = next(filter(os.path.exists, (path, *path.parents)))
     try:
-        free_bytes = shutil.disk_usage(existing_path).free
-        ledger_bytes = path.stat().st_size if existing_path == path else 0
+        space = measure_disk_space(path.parent)
+        ledger_bytes = path.stat().st_size if os.path.exists(path) else 0  # noqa: PTH110 never raises
     except OSError as error:
-        return report_warning("disk", f"cannot be checked: {existing_path}: {error.strerror}")
-    message = (
-        f"{free_bytes // BYTES_PER_MB:,} MB free for {path.parent}, "
-        f"where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
-    )
-    if free_bytes >= max(DISK_LOW_BYTES, ledger_bytes):
+        return report_warning("disk", f"cannot be checked: {path.parent}: {error.strerror}")
+    message = f"{space.describe()}, where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
+    if not space.is_low and space.free_bytes >= ledger_bytes:
         return report_ok("disk", message)
-    make_finding = report_wrong if free_bytes < DISK_FULL_BYTES else report_warning
+    make_finding = report_wrong if space.is_full else report_warning
     return make_finding(
         "disk", f"only {message}: make room, since ecos stops when the disk is full"
     )

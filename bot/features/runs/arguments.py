@@ -173,6 +173,10 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """
     together: bool | None = None
     """Only for a preview: assume that the operator has made this choice about a joint run of ``plan``."""
+    lacks_disk_space: bool = False
+    """Whether the runner has too little room for a new attempt. An older bot refuses this field: see
+    ``NextResult.takes_disk_space``.
+    """
 
 
 class JointBranchTarget(Struct, frozen=True, kw_only=True):
@@ -264,6 +268,8 @@ class NextResult(Struct, frozen=True, kw_only=True):
     """If there is no ``job``, whether work can still come without a person's help."""
     waiting: tuple[WaitingRepository, ...] = ()
     takes_can_join: bool = False
+    takes_disk_space: bool = False
+    """Whether the bot accepts ``Next.lacks_disk_space``."""
 
 
 class DryRunResult(Struct, frozen=True):

@@ -225,7 +225,11 @@ class AttemptStarter:
         if job is not None:
             waiting_repositories = _list_waiting_repositories(caller, params.runner)
             return types.NextResult(
-                slots=slots, job=job, waiting=waiting_repositories, takes_can_join=True
+                slots=slots,
+                job=job,
+                waiting=waiting_repositories,
+                takes_can_join=True,
+                takes_disk_space=True,
             )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
@@ -250,6 +254,7 @@ class AttemptStarter:
             message=message,
             more=bool(busy or may_find_work_soon),
             takes_can_join=True,
+            takes_disk_space=True,
             waiting=_list_waiting_repositories(caller, params.runner),
         )
 
