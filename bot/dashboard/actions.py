@@ -48,7 +48,7 @@ from bot.state.feature_tables.agents import (
     find_consenting_user,
 )
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import has_active_joint_run
+from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
@@ -313,7 +313,7 @@ async def _record_together_choice(
     Call it before any of the issues is requested.
     """
     assert viewer.user is not None
-    if together == has_active_joint_run(plan, parts.state):
+    if together == get_stored_together_choice(plan, parts.state):
         return
     if not await may_start_agents(viewer, plan.repo):
         raise Forbidden(message("Only the operator may start agents."))

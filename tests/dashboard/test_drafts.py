@@ -11,6 +11,8 @@ from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitt
 from bot.record.payload import Received
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
+from bot.work.joint import map_issues_to_joint_plans
+from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.plan_lines.lines_harness import Plan
@@ -80,6 +82,17 @@ def test_only_the_operator_may_choose_run_together_when_approving_a_split():
     assert has_active_joint_run(site.id(HERE), site.state)
     site.settle()
     assert site.filed()
+
+
+def test_together_is_preselected_for_an_untracked_issue_and_covers_the_filed_issues():
+    site = build_site_with_split()
+    operator = sign_in_with_key(site)
+    page = operator.html(site.page())
+    assert '<option value="yes" selected>' in page
+    operator.post(APPROVE, **parse_form_fields(page, APPROVE) | {"together": "yes"})
+    site.settle()
+    plans = map_issues_to_joint_plans(build_work_for_readers(site.state, None))
+    assert [plans.get(issue.at) for issue in site.filed()] == [site.id(HERE)] * 3
 
 
 @long

@@ -196,3 +196,11 @@ def test_run_button_on_a_plan_offers_one_pull_request_per_repository():
     assert 'name="together"' not in anna.html(path_of(harness.issue))
     press(anna, page, "run", together="yes")
     assert harness.job(can_join=True).joint
+
+
+def test_run_button_preselects_together_until_the_operator_has_declined_it():
+    harness = RunHarness(policy=STRICT)
+    anna, page = Visitor(harness, "anna"), path_of(harness.plan)
+    assert '<option value="yes" selected>' in anna.html(page)
+    press(anna, page, "run", together="no")
+    assert anna.json(page)["buttons"]["together"] is False

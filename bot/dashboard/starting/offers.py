@@ -6,11 +6,10 @@ from bot.api.caller import Caller, build_caller
 from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.signals import build_draft_rows
 from bot.features.drafts.table import OPEN_DRAFTS, compute_draft_progress, list_open_drafts
-from bot.features.runs.service.requesting import is_plan, list_issues_to_run
+from bot.features.runs.service.requesting import is_plan, list_issues_to_run, preselect_together
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose
-from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import is_run_requested
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
@@ -39,11 +38,9 @@ async def may_start_agents(viewer: Viewer, repo: RepoId) -> bool:
 
 
 async def get_together_choice(viewer: Viewer, item: IssueId) -> bool | None:
-    """Tell whether the issues of the plan ``item`` are set to run together. Return None if it is no plan, or
-    the viewer may not choose.
-    """
-    if is_plan(item, viewer.audience.work) and await may_start_agents(viewer, item.repo):
-        return has_active_joint_run(item, viewer.audience.state)
+    """Tell whether "Together" is preselected for ``item``. Return None if the viewer has nothing to choose."""
+    if await may_start_agents(viewer, item.repo):
+        return preselect_together(item, viewer.audience.work)
     return None
 
 
@@ -75,11 +72,12 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
     ]
     is_splitting = bool(unwritten)
     is_finished = is_finished_plan(item, viewer.audience.work)
+    has_parts = is_plan(item, viewer.audience.work)
     return {
         "track": may_act and item not in viewer.audience.work.masters,
         "split": may_act and not (proposed or is_splitting or is_finished),
         "run": has_work_to_run and await may_start_agents(viewer, item.repo),
-        "together": await get_together_choice(viewer, item),
+        "together": await get_together_choice(viewer, item) if has_parts else None,
         "splitting": is_splitting,
         "progress": asdict(compute_draft_progress(unwritten[0])) if unwritten else None,
         "proposal": f"/drafts/{proposed[0]}" if proposed else None,

@@ -73,8 +73,6 @@ class WorkDelivered(Fact):
 
 def _fold_together_chosen(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> None:
     run = JOINT_RUNS.of(branch).get(fact.item)
-    if run is None and not fact.together:
-        return
     members = run.members if run else ()
     JOINT_RUNS.put(branch, fact.item, JointRun(fact.by, members, not fact.together), index)
 

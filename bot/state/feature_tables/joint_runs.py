@@ -20,7 +20,7 @@ class JointRun:
     members: tuple[IssueId, ...] = ()
     """The issues on which an attempt has begun in this joint run."""
     is_ended: bool = False
-    """Whether the joint run has ended, so that no further issue begins in it."""
+    """Whether the joint run has ended or was declined, so that no further issue begins in it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,9 +50,14 @@ JOINT_RUN_MEMBERS = FeatureTable("joint-members", IssueId, JointRunMember)
 """For each issue in a joint run, the record of its membership."""
 
 
-def has_active_joint_run(plan: IssueId, state: State) -> bool:
+def get_stored_together_choice(plan: IssueId, state: State) -> bool | None:
+    """Return whether the operator chose to run ``plan`` together, or None if nobody has chosen."""
     run = JOINT_RUNS.of(state).get(plan)
-    return run is not None and not run.is_ended
+    return None if run is None else not run.is_ended
+
+
+def has_active_joint_run(plan: IssueId, state: State) -> bool:
+    return bool(get_stored_together_choice(plan, state))
 
 
 def list_pull_members(pull: IssueId, state: State) -> dict[IssueId, JointRunMember]:

@@ -6,11 +6,14 @@ The terminal and the dashboard share this code.
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
+from bot.features.drafts.table import list_open_drafts
 from bot.features.runs import arguments as types
 from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.requests import RunCalled, ShownText
 from bot.features.runs.service.issue_text import hash_stored_issue_text, is_text_trusted
+from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
 from bot.vocabulary import IssueId
 from bot.work.joint import map_issues_to_joint_plans
@@ -108,11 +111,32 @@ async def request_run(
         )
 
 
+def _can_run_together(item: IssueId, work: WorkModel) -> bool:
+    """Return whether ``item`` is an open plan, or becomes one when its split is approved."""
+    return is_open_issue_in_served_repo(item, work.state) and (
+        is_plan(item, work) or any(list_open_drafts(item, work.state, DraftPurpose.SPLIT))
+    )
+
+
+def preselect_together(plan: IssueId, work: WorkModel) -> bool | None:
+    """Return the answer that a person is offered to whether ``plan`` runs together.
+
+    That is the stored choice, and otherwise yes wherever it is possible. The result is None if there is
+    nothing to choose, as for a part of a plan that runs together.
+    """
+    plans = map_issues_to_joint_plans(work)
+    if not _can_run_together(plan, work) or plans.get(plan, plan) != plan:
+        return None
+    if (stored := get_stored_together_choice(plan, work.state)) is not None:
+        return stored
+    return not any(issue in plans for issue in list_issues_to_run(plan, work))
+
+
 def validate_joint_run(caller: Caller, plan: IssueId) -> None:
     """Raise UserMistake unless the issues of ``plan`` can run together."""
     work = caller.build_work_model()
     name = caller.format_item_name(plan)
-    if not is_open_issue_in_served_repo(plan, caller.state) or not is_plan(plan, work):
+    if not _can_run_together(plan, work):
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
     plans = map_issues_to_joint_plans(work)
     for issue in list_issues_to_run(plan, work):
