@@ -111,6 +111,12 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         ),
         Entry("brief", "Say what needs a person", "plans", ("--since 7d", "--all")),
         Entry(
+            "answer",
+            "Answer an agent's question",
+            "plans",
+            ("'web#7' use a UUID", "'web#7' --confirm"),
+        ),
+        Entry(
             "stop", "Stop the agent that works on an issue", COMMENT_COMMANDS_MODULE, ("'web#7'",)
         ),
         Entry(

@@ -21,8 +21,9 @@ from bot.dashboard.starting.offers import act_as_operator, list_issues_to_reques
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
-from bot.features.claims.hold_facts import AnswerSubmitted
+from bot.features.claims.hold_facts import AnswerSubmitted, NoChangeConfirmed
 from bot.features.claims.rules import identify_wait_for_person
+from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
@@ -56,7 +57,6 @@ from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
 
 DECISION_TIMEOUT_SECONDS = 20.0
 """How long a submitted form waits for the bot's decision."""
-MAX_ANSWER_LENGTH = 4_000
 _PAGE_OUTDATED_MESSAGE = message(
     "This has changed since you loaded the page. Go back, reload, and read it again."
 )
@@ -98,6 +98,7 @@ async def describe_open_question(viewer: Viewer, item: IssueId) -> PageData | No
         "text": viewer.audience.words(pending.text) or "",
         "at": format_iso_time(pending.at),
         "not_planned": pending.not_planned,
+        "needs_no_change": pending.unchanged_in is not None,
         "version": pending.text if may_answer else None,
         "longest": MAX_ANSWER_LENGTH,
     }
@@ -212,6 +213,16 @@ async def _handle_answer(viewer: Viewer, request: Request) -> None:
     await _submit_or_raise(
         viewer, request, AnswerSubmitted(item, viewer.user, pending.text, text.id), text
     )
+
+
+async def _handle_confirmation(viewer: Viewer, request: Request) -> None:
+    """Submit that the viewer agrees with the agent's reason, as the page showed it, why an issue needs no change."""
+    assert viewer.user is not None
+    item = await _authorize_form_item(viewer, request)
+    pending = find_open_question(item, request.parts.state)
+    if pending is None or pending.text != request.form.get("version"):
+        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
+    await _submit_or_raise(viewer, request, NoChangeConfirmed(item, viewer.user, pending.text))
 
 
 async def _handle_draft_verdict(verb: str, viewer: Viewer, request: Request) -> str:
@@ -409,6 +420,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/stop": _handle_stop,
     "/actions/release": _handle_release,
     "/actions/answer": _handle_answer,
+    "/actions/confirm": _handle_confirmation,
     "/actions/approve": partial(_handle_draft_verdict, "approve"),
     "/actions/reject": partial(_handle_draft_verdict, "reject"),
     "/actions/pause": partial(_handle_pause, paused=True),
@@ -423,6 +435,7 @@ CONFIRMATIONS = {
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
+    "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
     "/actions/reject": message("The draft is rejected."),
     "/actions/release": message("The issue no longer waits for you."),

@@ -10,8 +10,8 @@ from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS, get_stored_marks
-from bot.state.feature_tables.holds import HOLD_TABLES
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
+from bot.state.feature_tables.holds import HOLD_TABLES, find_unconfirmed_no_change
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
 from bot.state.feature_tables.plans import (
     DIGEST_DUE_TIMES,
     FILED_LINES,
@@ -108,6 +108,7 @@ def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
         rows,
         (item, BLOCKED_LABEL) in state.own,
         blocking_statements,
+        find_unconfirmed_no_change(item, state),
     )
 
 
@@ -178,9 +179,9 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
 
 def _list_plans_whose_joint_run_contains_item(item: IssueId, work: WorkModel) -> list[IssueId]:
     """List the plans whose joint run contains all open work of ``item``."""
-    if not (members := JOINT_RUN_MEMBERS.of(work.state)):
+    if not (JOINT_RUNS.of(work.state) or JOINT_RUN_MEMBERS.of(work.state)):
         return []
-    plans = {members[piece].plan for piece in work.list_leaf_items(item) if piece in members}
+    plans = set(filter(None, map(work.find_joined_plan, work.list_leaf_items(item))))
     return sorted(plan for plan in plans if work.is_work_on_joint_run_branches(item, plan))
 
 

@@ -1,7 +1,12 @@
 """Determines which issues belong to a joint run, and whether one may begin there before its blockers are merged."""
 
+from collections.abc import Iterator
+
+from bot.state.feature_tables.holds import QUESTIONS, find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.vocabulary import IssueId
+from bot.work.endings import is_done
+from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work
 from bot.work.reasons import ReasonKind
 from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
@@ -38,11 +43,42 @@ def can_begin_in_joint_run(issue: IssueId, plan: IssueId, work: WorkModel) -> bo
 
 
 def list_unmerged_prerequisites(issue: IssueId, work: WorkModel) -> list[IssueId]:
-    """List the unmerged issues that ``issue`` builds on directly. A sub-plan is replaced by its open work."""
+    """List the unmerged issues that ``issue`` builds on directly. A sub-plan is replaced by its open work.
+
+    An issue that needs no change is replaced by what it builds on, since that may be why it needs none.
+    """
+    direct = set(_find_awaited_pieces(issue, work))
+    indirect = {
+        piece
+        for unchanged in find_reachable(
+            issue, lambda later: _find_unchanged_dependencies(later, work)
+        )
+        for piece in _find_awaited_pieces(unchanged, work)
+    }
+    plan = map_issues_to_joint_plans(work).get(issue) if indirect else None
+    joined = {
+        piece for piece in indirect if plan and work.is_work_on_joint_run_branches(piece, plan)
+    }
     return sorted(
-        {
-            piece
-            for blocker in work.find_unmet_dependencies(issue)
-            for piece in work.list_leaf_items(blocker.item)
-        }
+        piece for piece in direct | joined if not find_unconfirmed_no_change(piece, work.state)
     )
+
+
+def _find_awaited_pieces(issue: IssueId, work: WorkModel) -> Iterator[IssueId]:
+    """Yield the unmet dependencies of ``issue``, with the open work of each sub-plan in its place."""
+    for blocker in work.find_unmet_dependencies(issue):
+        yield from work.list_leaf_items(blocker.item)
+
+
+def _find_unchanged_dependencies(issue: IssueId, work: WorkModel) -> Iterator[IssueId]:
+    """Yield the dependencies of ``issue``, and their parts, that need no change, whether confirmed or not."""
+    for dependency in work.find_own_and_inherited_dependencies(issue):
+        for piece in (
+            dependency.item,
+            *find_reachable(dependency.item, work.find_child_work_items),
+        ):
+            questions = QUESTIONS.of(work.state).get(piece)
+            if not questions or not questions[-1].unchanged_in:
+                continue
+            if is_done(piece, work.state) or find_unconfirmed_no_change(piece, work.state):
+                yield piece

@@ -12,7 +12,11 @@ from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
 from bot.state.feature_tables.claims import ClaimStage, get_stored_marks
-from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
+from bot.state.feature_tables.holds import (
+    find_open_question,
+    find_unconfirmed_no_change,
+    list_excess_release_times,
+)
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     find_first_member,
@@ -142,13 +146,16 @@ class WorkModel(DependencyGraph):
         joined that run.
         """
         blockers = super().find_blockers(item)
-        member = JOINT_RUN_MEMBERS.of(self.state).get(item) if blockers else None
-        if member is None or (member.pull and not self._find_joined_pull(item)):
+        if not blockers:
+            return blockers
+        member = JOINT_RUN_MEMBERS.of(self.state).get(item)
+        plan = member.plan if member and member.pull is None else self.find_joined_plan(item)
+        if plan is None:
             return blockers
         return tuple(
             blocker
             for blocker in blockers
-            if not self.is_work_on_joint_run_branches(blocker.item, member.plan)
+            if not self.is_work_on_joint_run_branches(blocker.item, plan)
         )
 
     def is_work_on_joint_run_branches(self, item: IssueId, plan: IssueId) -> bool:
@@ -195,16 +202,21 @@ class WorkModel(DependencyGraph):
         return find_joined_pull(issue, self.state)
 
     def _is_on_joint_branch(self, issue: IssueId, plan: IssueId) -> bool:
-        """Return whether the open ``issue`` has its commit in the joint run of ``plan``, and has no
+        """Return whether the open ``issue`` has its commit in the joint run of ``plan`` or needs none, and has no
         unresolved blocker.
         """
-        if (
-            not self._find_joined_pull(issue)
-            or not self.is_open(issue)
-            or self.list_unresolved_blocker_references(issue)
-        ):
-            return False
-        return JOINT_RUN_MEMBERS.of(self.state)[issue].plan == plan
+        return (
+            self.find_joined_plan(issue) == plan
+            and self.is_open(issue)
+            and not self.list_unresolved_blocker_references(issue)
+        )
+
+    def find_joined_plan(self, issue: IssueId) -> IssueId | None:
+        """Return the plan whose joint run has the commit of ``issue``, or has found that it needs no change."""
+        if self._find_joined_pull(issue):
+            return JOINT_RUN_MEMBERS.of(self.state)[issue].plan
+        question = find_unconfirmed_no_change(issue, self.state)
+        return question.unchanged_in if question else None
 
     def _is_sub_plan_without_own_tasks(self, item: IssueId) -> bool:
         """Return whether ``item`` is an open sub-plan whose work consists only of other items."""

@@ -10,6 +10,7 @@ from bot.features.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
 from bot.features.ci.rerun import RerunFailedJobs
 from bot.features.claims.discoveries.filing import FileIssue
+from bot.features.claims.holds.confirmation import CloseUnchanged
 from bot.features.claims.holds.ending import EndQuestion
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
@@ -485,6 +486,13 @@ CASES = {
         (Close, None),
         "PATCH",
         lambda s: planned(s, Close(s.item, s.now), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "an issue that needs no change": Case(
+        (CloseUnchanged, None),
+        "PATCH",
+        lambda s: planned(s, CloseUnchanged(s.item, TextId("why")), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),

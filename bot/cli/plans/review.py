@@ -12,6 +12,10 @@ def show_review(review: Json) -> None:
     """Print the review of a plan that ``describe_review`` built: each pull request, and the work that is missing."""
     for pull in review["pull_requests"]:
         print_safe_text("\n".join(("", *_describe_pull(pull))))
+    if review["unchanged"]:
+        print_safe_text("\nNo change needed, say the agents. Confirm each before you merge:")
+    for issue in review["unchanged"]:
+        print_safe_text("\n".join(_describe_unchanged_issue(issue)))
     if review["missing"] or review["lines_without_issue"]:
         print_safe_text("\nStill missing:")
     for issue in review["missing"]:
@@ -21,6 +25,14 @@ def show_review(review: Json) -> None:
         print_safe_text(f"  {_format_item(issue['item'])}: {issue['status']} ({reasons})")
     for line in review["lines_without_issue"]:
         print_safe_text(f"  {line}: no issue yet")
+
+
+def _describe_unchanged_issue(issue: Json) -> Iterator[str]:
+    yield f"  {_format_item(issue['item'])}"
+    for line in issue["agent_reason"].splitlines():
+        yield f"    > {line}"
+    command = f'ecos answer "{issue["item"]["name"]}"'
+    yield f"    `{command} --confirm` closes it. `{command} TEXT` gives it back to an agent."
 
 
 def _describe_pull(pull: Json) -> Iterator[str]:

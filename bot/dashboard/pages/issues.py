@@ -1,6 +1,6 @@
 """The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
 
-from bot.dashboard.actions import MAX_ANSWER_LENGTH, describe_open_question
+from bot.dashboard.actions import describe_open_question
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.pages.runs import describe_run
 from bot.dashboard.starting.offers import (
@@ -11,6 +11,7 @@ from bot.dashboard.starting.offers import (
 )
 from bot.dashboard.translation import message
 from bot.errors import Outage
+from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.runs.service.requesting import is_plan

@@ -4,7 +4,7 @@ import asyncio
 from contextlib import suppress
 from copy import deepcopy
 
-from bot.dashboard.actions import MAX_ANSWER_LENGTH
+from bot.dashboard.actions import describe_open_question
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, describe_commit
@@ -12,6 +12,7 @@ from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review import describe_review
+from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.files.comparison import ComparedCommit
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.feature_tables.pull_tests import find_commit_result
@@ -36,10 +37,12 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     review = deepcopy(
         await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "review")
     )
+    for row in review["unchanged"]:
+        row["agent_reason"] = reveal_hidden_characters(row["agent_reason"])
+        row["question"] = await describe_open_question(viewer, _find_row_item(row, viewer))
     fetches = []
     for row in review["pull_requests"]:
-        owner, name = row["item"]["repository"].split("/")
-        pull = viewer.find_item(owner, name, row["item"]["number"])
+        pull = _find_row_item(row, viewer)
         await _prepare_row(row, pull, viewer)
         if row["may_read_code"]:
             fetches.append((row, pull))
@@ -54,6 +57,11 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         await wait_for(add_all_changes(), DIFF_TIMEOUT_SECONDS)
     _limit_lines(review["pull_requests"])
     return review | {"is_plan": plan in viewer.audience.work.masters, "longest": MAX_ANSWER_LENGTH}
+
+
+def _find_row_item(row: PageData, viewer: Viewer) -> IssueId:
+    owner, name = row["item"]["repository"].split("/")
+    return viewer.find_item(owner, name, row["item"]["number"])
 
 
 async def _prepare_row(row: PageData, pull: IssueId, viewer: Viewer) -> None:

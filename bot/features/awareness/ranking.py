@@ -299,6 +299,9 @@ def render_signal(
         question_text = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
         values["words"] = Markdown(quote_as_code(question_text) if question_text else "")
+        if signal.rule is AwarenessRuleId.QUESTION:
+            values["command"] = f'ecos answer "{audience.render_short_name(signal.item)}"'
+            values["needs_no_change"] = bool(question and question.unchanged_in)
     elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
         names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))
         unnamed_count = (

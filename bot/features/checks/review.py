@@ -16,6 +16,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_head_runs
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
@@ -53,12 +54,28 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
         for item in find_contained_work(plan, work)
         if work.is_open(item) and item not in covered and not work.find_open_child_work_items(item)
     ]
+    unchanged = {
+        issue: question
+        for issue in missing
+        if (question := find_unconfirmed_no_change(issue, audience.state))
+    }
     return {
         "item": audience.describe_as_json(plan),
         "done": compute_progress(plan, work).done,
         "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
-        "missing": [_describe_issue_without_pull(issue, audience, language) for issue in missing],
+        "unchanged": [
+            {
+                "item": audience.describe_as_json(issue),
+                "agent_reason": _read_text(question.text, audience),
+            }
+            for issue, question in unchanged.items()
+        ],
+        "missing": [
+            _describe_issue_without_pull(issue, audience, language)
+            for issue in missing
+            if issue not in unchanged
+        ],
         "lines_without_issue": [
             words
             for parent, tasks in list_unticked_tasks_by_plan(plan, work).items()

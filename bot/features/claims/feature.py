@@ -15,7 +15,7 @@ from bot.features.claims.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.claims.discoveries import filing, placing, rediscovery
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import EXPIRED_CLAIMS, FOLDS, NOTES
-from bot.features.claims.holds import answers, calls, ending, recognition
+from bot.features.claims.holds import answers, calls, confirmation, ending, recognition
 from bot.features.claims.holds import events as hold_events
 from bot.features.claims.holds import texts as hold_texts
 from bot.features.claims.teams import offers
@@ -66,7 +66,12 @@ CLAIMING = Feature(
         *paths.LOG_DESCRIPTIONS,
         *offers.LOG_DESCRIPTIONS,
     ),
-    write_kinds=(*writes.WRITE_KINDS, filing.WRITE_KIND, ending.WRITE_KIND),
+    write_kinds=(
+        *writes.WRITE_KINDS,
+        filing.WRITE_KIND,
+        ending.WRITE_KIND,
+        confirmation.WRITE_KIND,
+    ),
     maintained_aspects=(writes.KEPT_LABEL,),
     receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(

@@ -55,16 +55,28 @@ class AskCalled(FeatureInbound):
     """The logins mentioned in ``text`` that have triage rights in the issue's repository."""
     not_planned: bool = False
     """Whether the caller proposes to drop the issue."""
+    unchanged_in: IssueId | None = None
+    """The plan in whose joint run the caller found that the issue needs no change."""
 
 
 @kind("answer-submitted")
 class AnswerSubmitted(FeatureInbound):
-    """The inbound that says that ``by`` answered ``question`` with ``text`` in the dashboard's form."""
+    """The inbound that says that ``by`` answered ``question`` with ``text`` on the dashboard or the terminal."""
 
     item: IssueId
     by: Actor
     question: TextId
     text: TextId
+    on_terminal: bool = False
+
+
+@kind("no-change-confirmed")
+class NoChangeConfirmed(FeatureInbound):
+    """The inbound that says that ``by`` agrees with ``question``, by which ``item`` needs no change."""
+
+    item: IssueId
+    by: Actor
+    question: TextId
 
 
 @kind("question-asked")
@@ -73,6 +85,7 @@ class QuestionAsked(Fact):
     by: ClaimHolder
     text: TextId
     not_planned: bool = False
+    unchanged_in: IssueId | None = None
 
 
 @kind("question-recognised")
@@ -163,16 +176,18 @@ class QuestionPosted(Message):
     text: TextId
     notified: tuple[str, ...] = ()
     not_planned: bool = False
+    needs_no_change: bool = False
 
 
 @kind("answer-posted")
 class AnswerPosted(Message):
-    """The comment with which ecos quotes an answer that ``login`` gave on the dashboard."""
+    """The comment with which ecos quotes an answer that ``login`` gave on the dashboard or the terminal."""
 
     waits: ClassVar[bool] = True
 
     login: str
     text: TextId
+    on_terminal: bool = False
 
 
 @kind("finish-posted")
@@ -197,9 +212,10 @@ class CycleRefused(Message):
 
 
 def _fold_question_asked(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    _append_question(
-        branch, fact.item, AgentQuestion(fact.by, now, fact.text, fact.not_planned), index
+    question = AgentQuestion(
+        fact.by, now, fact.text, fact.not_planned, unchanged_in=fact.unchanged_in
     )
+    _append_question(branch, fact.item, question, index)
 
 
 def _fold_question_recognised(

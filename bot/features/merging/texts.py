@@ -13,6 +13,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.text.templates import Markdown, MessageTemplates
@@ -108,10 +109,16 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
     return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
 
 
+def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language) -> str:
+    """Return the words that follow the name of the caveat's item."""
+    is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
+    return str(TEXTS[language].concern(why="unconfirmed" if is_unconfirmed else caveat.why.value))
+
+
 def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        f"{audience.render_item_link(caveat.item)} {say.concern(why=caveat.why.value)}"
+        f"{audience.render_item_link(caveat.item)} {explain_caveat(caveat, audience, audience.language)}"
         for caveat in caveats
         if audience.can_see_item(caveat.item)
     )

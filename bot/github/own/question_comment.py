@@ -1,4 +1,4 @@
-"""Parses the comments in which ecos posts an agent's question, or an answer from the dashboard. All functions are pure.
+"""Parses the comments in which ecos posts an agent's question, or a person's answer. All functions are pure.
 
 These comments are recognised by their wording, which every release has used. Call these functions only for
 ecos's own comments.
@@ -17,7 +17,12 @@ _QUESTION = re.compile(rf"{_HEAD_AND_QUOTE}{_LAST_LINE}\n+{_MARKER}")
 _ANSWER = re.compile(rf"{_HEAD_AND_QUOTE}{_MARKER}")
 _NAME_IN_BACKTICKS = re.compile(r"`([^`]+)`")
 _PROPOSES_TO_CLOSE_PHRASES = ("proposes to close", "propose de fermer")
-_ANSWERED_PHRASES = ("answered on the dashboard", "a répondu sur le tableau de bord")
+_ANSWERED_PHRASES = (
+    "answered on the dashboard",
+    "a répondu sur le tableau de bord",
+    "answered on the terminal",
+    "a répondu au terminal",
+)
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,6 +37,8 @@ class AgentQuestion:
     """Whether the issue has been claimed or closed since."""
     recognised: bool = False
     """Whether ecos read the question back from its comment on GitHub."""
+    unchanged_in: IssueId | None = None
+    """The plan in whose joint run the agent found that the issue needs no change, which it asks to confirm."""
 
 
 def _merge_questions_after_transfer(
@@ -73,6 +75,16 @@ def find_open_question(item: IssueId, state: State) -> AgentQuestion | None:
     """Return the question at ``item`` that still waits for an answer, or None if there is none."""
     question = find_unsettled_question(item, state)
     return question if question and question.answer is None else None
+
+
+def find_unconfirmed_no_change(item: IssueId, state: State) -> AgentQuestion | None:
+    """Return the open question by which an agent of a joint run says that ``item`` needs no change, if any.
+
+    That run goes on as if the issue had joined. A person confirms by closing the issue, and any answer
+    gives it back to an agent.
+    """
+    question = find_open_question(item, state)
+    return question if question and question.unchanged_in else None
 
 
 def find_newly_answered_issues(

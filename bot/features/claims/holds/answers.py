@@ -1,6 +1,6 @@
 """Decides when a question about an issue is answered or ended.
 
-A comment or the dashboard's form answers it. Deleting its comment or closing the issue ends it.
+A comment, the dashboard or ``ecos answer`` answers it. Deleting its comment or closing the issue ends it.
 """
 
 from collections.abc import Iterator
@@ -10,9 +10,11 @@ from bot.features.claims.hold_facts import (
     AnswerPosted,
     AnswerSubmitted,
     LinesCounted,
+    NoChangeConfirmed,
     QuestionAnswered,
     QuestionSettled,
 )
+from bot.features.claims.holds.confirmation import CloseUnchanged
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -47,8 +49,8 @@ def track_answers(inbound: Inbound, situation: Situation) -> Decision:
     """Record how a comment, a deletion, a change of the issue or the dashboard's form affects the issue's
     last question.
     """
-    if isinstance(inbound, AnswerSubmitted):
-        return _decide_dashboard_answer(inbound, situation)
+    if isinstance(inbound, (AnswerSubmitted, NoChangeConfirmed)):
+        return _decide_submitted_answer(inbound, situation)
     if not isinstance(inbound, (CommentWritten, CommentDeleted, ItemWritten)):
         return EMPTY_DECISION
     item = inbound.item.id
@@ -73,8 +75,10 @@ def track_answers(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts))
 
 
-def _decide_dashboard_answer(form: AnswerSubmitted, situation: Situation) -> Decision:
-    """Accept or refuse an answer from the dashboard's form.
+def _decide_submitted_answer(
+    form: AnswerSubmitted | NoChangeConfirmed, situation: Situation
+) -> Decision:
+    """Accept or refuse an answer or a confirmation from the dashboard or the terminal.
 
     ecos quotes an accepted answer on the issue, where the question is.
     """
@@ -84,10 +88,14 @@ def _decide_dashboard_answer(form: AnswerSubmitted, situation: Situation) -> Dec
     if not (_is_person(form.by, situation.known) and right.is_at_least(Permission.TRIAGE)):
         refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
         return Decision((TerminalCommandAnswered((refusal,)),))
+    outdated = Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if question is None or question.not_planned or question.text != form.question:
-        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+        return outdated
+    if isinstance(form, NoChangeConfirmed):
+        closing = Decision((TerminalCommandAnswered(()),), (CloseUnchanged(item, question.text),))
+        return closing if question.unchanged_in else outdated
     answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text))
-    posted = decide_reply(item, AnswerPosted(form.by.login, form.text), situation)
+    posted = decide_reply(item, AnswerPosted(form.by.login, form.text, form.on_terminal), situation)
     return Decision((answered, LapsesCleared(item), TerminalCommandAnswered(()))) + posted
 
 
@@ -246,7 +254,7 @@ def _withdraw_answer(
 
 def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
     """Yield the people who may be answering a question, since their permissions must be fetched."""
-    if isinstance(inbound, AnswerSubmitted):
+    if isinstance(inbound, (AnswerSubmitted, NoChangeConfirmed)):
         yield inbound.by
     if isinstance(inbound, CommentWritten) and (
         _may_be_answer(inbound, state) or _is_after_recognised_question(inbound, state)

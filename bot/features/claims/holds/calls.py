@@ -50,8 +50,16 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(release_outcome, WorkRefused):
         return Decision((TerminalCommandAnswered((release_outcome,)),))
     if isinstance(inbound, AskCalled):
-        question_fact = QuestionAsked(item, inbound.by, inbound.text, inbound.not_planned)
-        post = QuestionPosted(inbound.by, inbound.text, inbound.notified, inbound.not_planned)
+        question_fact = QuestionAsked(
+            item, inbound.by, inbound.text, inbound.not_planned, unchanged_in=inbound.unchanged_in
+        )
+        post = QuestionPosted(
+            inbound.by,
+            inbound.text,
+            inbound.notified,
+            inbound.not_planned,
+            needs_no_change=inbound.unchanged_in is not None,
+        )
         return Decision(
             (*release_outcome, question_fact, TerminalCommandAnswered(())), (Reply(item, (post,)),)
         )

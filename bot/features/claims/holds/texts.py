@@ -29,12 +29,15 @@ def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
         quote=_render_quote(message.text, audience),
         mentions=Markdown(" ".join(f"@{login}" for login in message.notified)),
         not_planned=message.not_planned,
+        needs_no_change=message.needs_no_change,
     )
 
 
 def _render_answer(message: facts.AnswerPosted, audience: Audience) -> str:
     return TEXTS[audience.language].answer(
-        login=message.login, quote=_render_quote(message.text, audience)
+        login=message.login,
+        on_terminal=message.on_terminal,
+        quote=_render_quote(message.text, audience),
     )
 
 
@@ -81,7 +84,14 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         facts.AnswerSubmitted,
         lambda form, log: (
-            f"on the dashboard, {form.by.login} wrote an answer about {log.format_item(form.item)}"
+            f"on the {'terminal' if form.on_terminal else 'dashboard'}, "
+            f"{form.by.login} wrote an answer about {log.format_item(form.item)}"
+        ),
+    ),
+    LogDescription(
+        facts.NoChangeConfirmed,
+        lambda form, log: (
+            f"{form.by.login} confirmed that {log.format_item(form.item)} needs no change"
         ),
     ),
     LogDescription(facts.QuestionAsked, _describe_question),

@@ -297,6 +297,15 @@ class Ask(Arguments, frozen=True):
     token: Token | None = None
 
 
+class Answer(Arguments, frozen=True):
+    """Answer the open question of an issue, as the operator."""
+
+    item: Item
+    text: str = ""
+    confirm: bool = False
+    """Whether to confirm that the issue needs no change, in place of a text."""
+
+
 class Release(Arguments, frozen=True):
     """Give up your claim, so that others can take the issue."""
 

@@ -24,9 +24,11 @@ from bot.record.message import Message
 from bot.record.text import Text
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.visibility import may_readers_know
+from bot.text.agent_reports import says_no_change_is_needed
 from bot.vocabulary import IssueId, Language, Permission, Relation
 from bot.work.endings import get_end_reason
 
@@ -93,6 +95,9 @@ class HoldTools:
         """
         require_not_standing_back(caller.state)
         _check_question(caller, item, question)
+        unchanged_in = None if not_planned else _find_plan_that_goes_on(caller, item, question)
+        if unchanged_in is None:
+            _check_open_question_limit(caller)
         mentioned_logins = {login.casefold(): login for login in _MENTION.findall(question)}
         notified = await _filter_people_with_triage_rights(
             caller, [*mentioned_logins.values()][:MAX_NOTIFIED_PEOPLE], item
@@ -106,6 +111,7 @@ class HoldTools:
             text=text.id,
             notified=notified,
             not_planned=not_planned,
+            unchanged_in=unchanged_in,
         )
         if refusal := await self._submit_call(caller, call, text):
             return refusal
@@ -192,8 +198,16 @@ def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
         )
 
 
+def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> IssueId | None:
+    """Return the plan whose joint run ``item`` was about to join, if ``question`` says that it needs no change."""
+    member = JOINT_RUN_MEMBERS.of(caller.state).get(item)
+    if member is None or member.pull or not says_no_change_is_needed(question):
+        return None
+    return member.plan
+
+
 def _check_question(caller: Caller, item: IssueId, text: str) -> None:
-    """Raise UserMistake if the question names a hidden repository, ecos is muted there, or too many are unanswered."""
+    """Raise UserMistake if the question names a hidden repository, or ecos is muted there."""
     state = caller.state
     reject_hidden_repository_names(caller, text, item.repo)
     if get_silence_end(item, state) > caller.ports.now():
@@ -201,6 +215,11 @@ def _check_question(caller: Caller, item: IssueId, text: str) -> None:
             f"a person muted ecos in {caller.format_item_name(item)}, "
             "so it posts nothing there: `release` it with a note"
         )
+
+
+def _check_open_question_limit(caller: Caller) -> None:
+    """Raise UserMistake if too many questions of the caller hold up work."""
+    state = caller.state
     open_questions = (
         find_open_question(issue, state)
         for issue in QUESTIONS.of(state)
@@ -209,7 +228,7 @@ def _check_question(caller: Caller, item: IssueId, text: str) -> None:
     own_questions = [
         question
         for question in open_questions
-        if question and question.by.agent == caller.holder.agent
+        if question and question.by.agent == caller.holder.agent and not question.unchanged_in
     ]
     if len(own_questions) >= MAX_OPEN_QUESTIONS_PER_AGENT:
         raise UserMistake(

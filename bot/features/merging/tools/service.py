@@ -28,7 +28,13 @@ from bot.features.merging.listing import (
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.rules import list_cancellations
-from bot.features.merging.texts import PLAN_COMMAND, TEXTS, describe_stage, explain_omission
+from bot.features.merging.texts import (
+    PLAN_COMMAND,
+    TEXTS,
+    describe_stage,
+    explain_caveat,
+    explain_omission,
+)
 from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -104,7 +110,6 @@ def describe_merge(
     ``command`` is what this reader can run to see the dependencies.
     """
     state = audience.state
-    say = TEXTS[language]
     request = MERGE_REQUESTS.of(state).get(item)
     requested = [
         _make_row(
@@ -125,7 +130,11 @@ def describe_merge(
         for row in listing.left_out
     ]
     warnings = [
-        _make_row(PinnedPull(caveat.item, "", ""), audience, note=say.concern(why=caveat.why.value))
+        _make_row(
+            PinnedPull(caveat.item, "", ""),
+            audience,
+            note=explain_caveat(caveat, audience, language),
+        )
         for caveat in listing.caveats
         if audience.can_see_item(caveat.item)
     ]

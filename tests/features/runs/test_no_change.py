@@ -1,0 +1,142 @@
+"""In a joint run, an issue that needs no change lets its dependents go on, and a person confirms it later."""
+
+import pytest
+
+from bot.cli.plans.review import show_review
+from bot.errors import UserMistake
+from bot.features.awareness.needs import describe_entry, list_needs
+from bot.features.claims.tools import holds
+from bot.features.claims.tools.arguments import Answer, Ask
+from bot.features.merging.arguments import ListMerge
+from bot.record.clients import AgentAttemptEnding
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.joint_runs import list_needed_pulls
+from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.awareness.needs_harness import view
+from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
+from tests.features.runs.run_harness import PROFILE
+
+REASON = "Already done: <b>round()</b> does it."
+
+
+def ask_in_next_job(harness, text=REASON):
+    harness.settle()
+    job = harness.job()
+    assert harness.call(PROFILE, Ask(job.item, text, job.token))["ok"]
+    harness.end(job, AgentAttemptEnding.ASKED)
+    harness.settle()
+
+
+def run_past_unchanged_issue(repo=WEB, **more):
+    """Return a harness whose first issue needs no change, and the pull request that its dependent has joined."""
+    harness = JointHarness(**more)
+    harness.add(repo, harness.issue)
+    ask_in_next_job(harness)
+    pull = harness.join(harness.job())
+    harness.settle()
+    harness.check_board()
+    return harness, pull
+
+
+@pytest.mark.parametrize(("repo", "polls"), [(API, False), (WEB, True)])
+def test_dependent_of_an_unchanged_issue_joins_and_can_merge_after_the_confirmation(repo, polls):
+    harness, _ = run_past_unchanged_issue(repo, polls=polls)
+    audience = view(harness)
+    needs = "\n".join(describe_entry(entry, audience) for entry in list_needs(audience))
+    assert f'ecos answer "{harness.issue}" --confirm' in needs
+    listing = harness.ask(ListMerge(harness.plan))
+    assert not listing.pulls
+    assert "--confirm" in listing.warnings[0].note + listing.warnings[-1].note
+
+    assert "closed as completed" in harness.ask(Answer(harness.issue, confirm=True))
+
+    listing = harness.ask(ListMerge(harness.plan))
+    assert (len(listing.pulls), listing.left_out) == (1, ())
+    harness.settle()
+    assert harness.standing(harness.issue) == "done"
+    assert harness.next().job is None
+
+
+def test_answer_gives_an_unchanged_issue_back_to_an_agent():
+    harness, _ = run_past_unchanged_issue()
+    harness.add(APP, harness.issue)
+    harness.settle()
+
+    harness.ask(Answer(harness.issue, "It must round half to even."))
+
+    harness.check_board()
+    assert get_short_item_name(harness.job()) == harness.issue
+    assert harness.next(slot=2).job is None
+
+
+@pytest.mark.parametrize("is_confirmed", [False, True])
+def test_dependent_of_an_unchanged_issue_builds_on_the_blockers_of_that_issue(is_confirmed):
+    harness = JointHarness()
+    unchanged = harness.add(WEB, harness.issue)
+    harness.add(APP, unchanged)
+    harness.settle()
+    library = harness.join(harness.job())
+    ask_in_next_job(harness)
+    if is_confirmed:
+        harness.ask(Answer(unchanged, confirm=True))
+        harness.settle()
+
+    job = harness.job()
+
+    assert f"gerivdb/{harness.issue}" in job.depends_on
+    pull = harness.join(job)
+    assert list_needed_pulls(harness.id(pull), harness.state) == [harness.id(library)]
+
+
+@pytest.mark.parametrize("question", [None, "Is this already done?"])
+def test_agent_that_does_nothing_or_only_asks_lets_no_dependent_begin(question):
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    if question:
+        ask_in_next_job(harness, question)
+    else:
+        harness.limit(attempts=1)
+        assert harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE).asked
+
+    assert harness.next().job is None
+    with pytest.raises(UserMistake, match="nothing to confirm"):
+        harness.ask(Answer(harness.issue, confirm=True))
+
+
+def test_repair_that_is_said_to_be_done_is_an_ordinary_question():
+    harness = JointHarness()
+    pull = harness.join(harness.job())
+    harness.settle()
+    harness.says("anna", pull, "/ecos repair round half to even")
+    ask_in_next_job(harness)
+    assert find_unconfirmed_no_change(harness.id(harness.issue), harness.state) is None
+
+
+@pytest.mark.long
+def test_unchanged_issues_do_not_count_against_the_limit_of_open_questions():
+    count = holds.MAX_OPEN_QUESTIONS_PER_AGENT + 1
+    harness = JointHarness(parts=count + 1)
+    for _ in range(count):
+        ask_in_next_job(harness)
+    ask_in_next_job(harness, "Grams or kilograms?")
+
+
+def test_review_quotes_the_reason_and_lets_only_a_person_with_rights_confirm(capsys):
+    harness, _ = run_past_unchanged_issue()
+    path = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
+    anna = Visitor(harness, "anna")
+    review = anna.json(path)
+    assert review["missing"] == []
+    show_review(review)
+    assert f"> {REASON}" in capsys.readouterr().out
+    page = anna.html(path)
+    assert "&lt;b&gt;round()" in page
+    form = parse_form_fields(page, "/actions/confirm")
+
+    assert Visitor(harness, "rita").post("/actions/confirm", **form).status_code == 403
+    assert anna.post("/actions/confirm", **form | {"version": "older"}).status_code == 400
+    assert anna.post("/actions/confirm", **form).status_code == 303
+
+    harness.settle()
+    assert harness.standing(harness.issue) == "done"
