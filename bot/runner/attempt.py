@@ -176,6 +176,7 @@ class AttemptExecutor:
 
     async def _run_stages(self) -> AttemptResult:
         """Prepare the workspace and run the agent, or skip the agent if the work only needs to be tested and pushed."""
+        self._forget_completed_push()
         saved = self._files.read_saved_attempt()
         job = self.job
         was_judging = saved.token == job.token and saved.stage in ("judge", "push")
@@ -203,6 +204,7 @@ class AttemptExecutor:
                     workspace, await context_task, passed_before=saved.stage == "push"
                 )
             if not conflicts and self._may_skip_agent(saved, workspace):
+                self._adopt_earlier_push(workspace)
                 result = await self._judge.judge_work(
                     workspace, await context_task, passed_before=True
                 )
@@ -212,6 +214,9 @@ class AttemptExecutor:
                 ):
                     return result
                 self._save_result(result)
+            if not self.claim.has_allowance:
+                spent = "time" if job.seconds_left == 0 else "money"
+                return AttemptResult(AgentAttemptEnding.LIMIT, f"its {spent} is used up")
             surroundings = await self._tester.place_surroundings(workspace)
             if failure := await self._tester.set_up_workspace(workspace, surroundings):
                 if failure.ending in NOT_STARTED_ENDINGS:
@@ -223,6 +228,25 @@ class AttemptExecutor:
         finally:
             await cancel_and_wait(context_task)
 
+    def _forget_completed_push(self) -> None:
+        """Forget the failure of the last attempt, if the bot has since found its work in the pull request."""
+        if self._files.read_saved_attempt().is_announced and self.job.earlier_push is None:
+            self._files.save_attempt(SavedAttempt())
+
+    def _find_arrived_push(self, workspace: Workspace) -> runs.EarlierPush | None:
+        """Return the push of an earlier attempt, on any machine, if it is the issue's newest commit on GitHub."""
+        push = self.job.earlier_push
+        return push if push and push.commit == workspace.published_commit else None
+
+    def _adopt_earlier_push(self, workspace: Workspace) -> None:
+        """Take over what the agent of an earlier push has said, since it may have run on another machine."""
+        push = self._find_arrived_push(workspace)
+        summary = self._parts.get_agent_summary(self.job)
+        if push and not summary.read_text(self.job.turn):
+            summary.begin_turn(self.job.turn)
+            summary.save_message(push.summary)
+            self._update_saved_state(broke_off=push.broke_off)
+
     def _may_skip_agent(self, saved: SavedAttempt, workspace: Workspace) -> bool:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""
         if saved.is_outdated(self.job.text_digest):
@@ -230,6 +254,8 @@ class AttemptExecutor:
         if saved.unpushed_turn == self.job.turn and not workspace.set_aside_location:
             return True
         if not self.job.turn and self.job.number in workspace.joined_issues:
+            return True
+        if self._find_arrived_push(workspace):
             return True
         reasons = {*self.job.needs_repair}
         if "base-fixed" in reasons and not workspace.merges_base:
@@ -349,6 +375,7 @@ class AttemptExecutor:
             before=workspace.commit,
             error=_INTERRUPTED_MESSAGE,
             unpushed_turn=None,
+            is_announced=False,
             text_digest=self.job.text_digest,
             misses_edit=self._files.read_saved_attempt().is_outdated(self.job.text_digest),
         )

@@ -6,16 +6,17 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 
+from msgspec import structs
+
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BEAT, END
-from bot.features.runs.pin_arguments import PassedTests
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import read_log_tail
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.result import AttemptResult
+from bot.runner.result import AttemptResult, PlannedPush
 from bot.system.tasks import wait_for
 
 HEARTBEAT_INTERVAL_SECONDS = 2.0
@@ -101,6 +102,15 @@ class AttemptClaim:
             return None
         return spent + (self._dollars_before or 0) + (self.trial_progress.dollars or 0)
 
+    @property
+    def has_allowance(self) -> bool:
+        """Whether the attempt got time and money for an agent. Without, it may only publish finished work."""
+        return 0 not in (self.job.seconds_left, self.job.dollars_left)
+
+    @property
+    def _is_past_agent(self) -> bool:
+        return self.stage in ("judge", "push") or not self.has_allowance
+
     def stop(self, ending: AgentAttemptEnding, detail: str) -> None:
         """Tell the attempt to stop with this ending, unless it is publishing.
 
@@ -183,7 +193,7 @@ class AttemptClaim:
                     self.stop(AgentAttemptEnding.STOPPED, "the claim could not be renewed")
 
     async def _send_heartbeat(
-        self, *, retry: bool = False, text_digest: str = "", passed: PassedTests | None = None
+        self, *, retry: bool = False, text_digest: str = "", push: PlannedPush | None = None
     ) -> str:
         """Send one heartbeat, and apply the limits or the order to stop that the bot answers with.
 
@@ -200,8 +210,10 @@ class AttemptClaim:
             self._read_log_tail(),
             self._secrets.compute_fingerprints() if self.job.takes_fingerprints else (),
             text_digest,
-            passed if self.job.takes_results else None,
+            push.passed if push and self.job.takes_results else None,
         )
+        if push and self.job.takes_pushes:
+            heartbeat = structs.replace(heartbeat, pushing=push.work, broke_off=push.broke_off)
         seconds_alive = progress.alive
         spent = progress.dollars or 0
         answer = await (bot.call_with_retry if retry else bot.call)(BEAT, heartbeat)
@@ -212,24 +224,20 @@ class AttemptClaim:
         if answer.stop is AgentAttemptEnding.PUSH_FAILED:
             if self.stage == "push":
                 raise Outage(answer.message)
-        elif answer.stop and not (
-            answer.stop is AgentAttemptEnding.LIMIT and self.stage in ("judge", "push")
-        ):
+        elif answer.stop and not (answer.stop is AgentAttemptEnding.LIMIT and self._is_past_agent):
             self.stop(answer.stop, answer.message)
         return answer.stale
 
-    async def ensure_still_valid(self, passed: PassedTests | None = None) -> None:
+    async def ensure_still_valid(self, push: PlannedPush | None = None) -> None:
         """Raise CancelledError if the claim has ended, or the issue has changed since the work was done.
 
         This first waits until the bot has caught up with GitHub. Before a push, it raises Outage if GitHub
-        does not show the issue. ``passed`` is a test result that the bot must have before the push.
+        does not show the issue. ``push`` is what the bot must know before that push.
         """
         text_digest = ""
         if self.job.text_digest and self.stage in ("judge", "push"):
             text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
-        stale_reason = await self._send_heartbeat(
-            retry=True, text_digest=text_digest, passed=passed
-        )
+        stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest, push=push)
         if stale_reason and not self.stopped.done():
             self.report_event(
                 RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}")

@@ -1,5 +1,7 @@
 """Comments on a pull request with the user's token, without posting the same comment twice."""
 
+from functools import partial
+
 from bot.errors import Outage
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, GitHub
@@ -9,6 +11,7 @@ from bot.github.reader import (
     parse_answer,
     require_answer,
 )
+from bot.runner.unclear_writes import send_write
 from bot.vocabulary import IssueRef
 
 
@@ -18,6 +21,19 @@ class _BodyResponse(GitHubShape):
 
 async def post_comment_once(github: GitHub, pull: IssueRef, body: str, mark: str) -> None:
     """Post ``body`` on ``pull``, unless its description or one of its comments contains ``mark``. Raises Outage."""
+    is_posted = partial(_has_mark, github, pull, mark)
+    if await is_posted():
+        return
+    path = f"{build_repository_path(pull.repo)}/issues/{pull.number}/comments"
+    if outcome := await send_write(
+        github, Call(None, "POST", path, body={"body": body}), is_posted
+    ):
+        answer = require_answer(outcome, f"a comment on {pull}")
+        if answer.status != 201:
+            raise Outage(f"GitHub refused a comment on {pull} with {answer.status}")
+
+
+async def _has_mark(github: GitHub, pull: IssueRef, mark: str) -> bool:
     path = f"{build_repository_path(pull.repo)}/issues/{pull.number}"
     texts = [parse_answer(await github.send(Call(None, "GET", path)), _BodyResponse, str(pull))]
     page: Call | None = Call(None, "GET", f"{path}/comments", (("per_page", "100"),))
@@ -25,8 +41,4 @@ async def post_comment_once(github: GitHub, pull: IssueRef, body: str, mark: str
         outcome = await github.send(page)
         texts += parse_answer(outcome, list[_BodyResponse], f"the comments on {pull}")
         page = build_next_page_call(page, outcome)
-    if not any(mark in (text.body or "") for text in texts):
-        outcome = await github.send(Call(None, "POST", f"{path}/comments", body={"body": body}))
-        answer = require_answer(outcome, f"a comment on {pull}")
-        if answer.status != 201:
-            raise Outage(f"GitHub refused a comment on {pull} with {answer.status}")
+    return any(mark in (text.body or "") for text in texts)

@@ -1,16 +1,12 @@
 """Presents pushed work to people, by writing its commit message and opening or updating its pull request."""
 
-import asyncio
 import re
-from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
-from itertools import takewhile
 from pathlib import Path
 
 from msgspec.structs import replace
 
-from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import (
     MAX_SUMMARY_CHARS,
@@ -19,31 +15,23 @@ from bot.features.runs.arguments import (
     RunnerJob,
 )
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
-from bot.runner.comments import post_comment_once
 from bot.runner.description import (
     Report,
-    add_issue_section,
     render_commit_subject,
     render_joint_pull_opening,
     render_joint_pull_title,
     render_pull_description,
     render_pull_title,
-    render_report_marker,
-    render_section_marker,
-    render_update_comment,
 )
 from bot.runner.git.workspace import Workspace
+from bot.runner.joint_description import read_joined_issues
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequest
+from bot.runner.saved_reports import SavedReport, post_report, save_report
 from bot.system.terminal import shell_join
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import IssueRef
-
-_MAX_DESCRIPTION_EDITS = 3
-"""How often the runner tries to add a section while others keep replacing the description."""
-_SECTION_WAITS_SECONDS = (0.5, 1, 2, 4, 8, 15)
-"""The pauses between the looks for another machine's section. After the last, that machine counts as gone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,68 +79,53 @@ async def open_or_update_pull(
     if job.joint and not job.turn:
         joint = replace(job.joint, title=_mask_text(secrets, job.joint.title))
         opening = render_joint_pull_opening(job, joint, template)
-        extend = partial(add_issue_section, job=_mask_title(parts, job), report=report, issue=issue)
         title = render_joint_pull_title(job, joint)
-        await _wait_for_previous_section(parts, workspace)
+        joined = await read_joined_issues(parts, workspace)
+        await joined.wait_for_previous_section(parts.pulls, workspace)
         pull = await parts.pulls.find_or_open_pull(
-            workspace.ref, workspace.branch, title, extend(opening)
+            workspace.ref, workspace.branch, title, joined.add_missing_sections(opening)
         )
         if not pull.created:
-            await _extend_description(parts, IssueRef(workspace.ref.repo, pull.number), extend)
+            await joined.mend_description(parts.pulls, IssueRef(workspace.ref.repo, pull.number))
         return pull
     body = render_pull_description(job, report, issue, template)
     title = render_pull_title(_mask_title(parts, job))
     pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, body)
+    ref = IssueRef(workspace.ref.repo, pull.number)
     if report.has_news and not pull.created:
-        ref = IssueRef(workspace.ref.repo, pull.number)
-        await post_comment_once(
-            parts.pulls.github,
-            ref,
-            render_update_comment(job, report),
-            render_report_marker(job, report),
-        )
+        await post_report(parts, job, report, ref)
+    if job.joint:
+        joined = await read_joined_issues(parts, workspace)
+        await joined.mend_description(parts.pulls, ref)
     return pull
 
 
-async def _wait_for_previous_section(parts: RunnerParts, workspace: Workspace) -> None:
-    """Wait until the issue that joined the plan's branch just before this one has its section in the description.
-
-    Of two edits at once, GitHub keeps only the later. So machines edit in the order of their commits.
-    """
-    ref = workspace.ref
-    earlier_issues = list(takewhile(lambda issue: issue != ref.number, workspace.joined_issues))
-    if not earlier_issues:
-        return
-    marker = render_section_marker(earlier_issues[-1])
-    for seconds in _SECTION_WAITS_SECONDS:
-        pull = await parts.pulls.find_branch_pull(ref.repo, workspace.branch)
-        if pull and marker in await parts.pulls.read_description(IssueRef(ref.repo, pull.number)):
-            return
-        await asyncio.sleep(seconds)
-
-
-async def _extend_description(
-    parts: RunnerParts, pull: IssueRef, extend: Callable[[str], str]
+def keep_report(
+    parts: RunnerParts,
+    job: RunnerJob,
+    workspace: Workspace,
+    context: ContextReport,
+    evidence: WorkEvidence,
+    *,
+    commit: str,
 ) -> None:
-    """Apply ``extend`` to the description of ``pull``, and repeat until the edit has survived.
-
-    The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
-    """
-    for _ in range(_MAX_DESCRIPTION_EDITS):
-        description = await parts.pulls.read_description(pull)
-        extended = extend(description)
-        if extended == description:
-            return
-        await parts.pulls.write_description(pull, extended)
-    raise Outage(f"the description of {pull} changes on GitHub all the time")
+    """Save the section or the comment that is to describe ``commit``. Call it before the push."""
+    report = _build_report(parts, job, workspace, evidence)
+    is_needed = report.has_news if job.turn else job.joint is not None
+    if is_needed:
+        issue = _mask_text(parts.gather_secrets(job), context.get("text") or "")
+        public_job = replace(_mask_title(parts, job), issue_token="", joint=None)
+        save_report(parts.folder, SavedReport(public_job, commit, report, issue))
 
 
-def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> PushedWork:
+def describe_delivery(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str
+) -> PushedWork:
     """Return the branch, commit, summary and test commands of a push, which the bot stores for the review."""
     report = _build_report(parts, job, workspace, WorkEvidence())
     return PushedWork(
         branch=workspace.branch,
-        commit=workspace.published_commit,
+        commit=commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
         tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
     )

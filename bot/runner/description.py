@@ -170,11 +170,31 @@ def add_issue_section(description: str, job: RunnerJob, report: Report, issue: s
             ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)
         ):
             return _join_blocks(description, section, ending)
+    return _add_ending(description, ending, job.item)
+
+
+def is_issue_described(description: str, issue: int) -> bool:
+    """Return whether a joint pull request's description has a section for ``issue``, or a line that closes it."""
+    return (
+        render_section_marker(issue) in description
+        or f"Closes #{issue}" in description.splitlines()
+    )
+
+
+def add_closing_line(description: str, issue: int) -> str:
+    """Return ``description`` with a line that closes ``issue``, unless it describes that issue. Raises Outage."""
+    if is_issue_described(description, issue):
+        return description
+    return _add_ending(description, f"Closes #{issue}", f"#{issue}")
+
+
+def _add_ending(description: str, ending: str, item: str) -> str:
+    """Return ``description`` with ``ending`` at a place where its links are read. Raises Outage if there is none."""
     # What people wrote may hide all that follows it, as an open code block does.
     for shortest in (_join_blocks(description, ending), _join_blocks(ending, description)):
         if _is_ending_readable(ending, shortest):
             return shortest
-    raise Outage(f"the description of the pull request has no room for {job.item}: shorten it")
+    raise Outage(f"the description of the pull request has no room for {item}: shorten it")
 
 
 def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: int) -> str:

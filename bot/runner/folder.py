@@ -54,6 +54,9 @@ class SavedAttempt:
     misses_edit: bool = False
     """Whether the issue was edited after the work was done, and no agent has finished since."""
 
+    is_announced: bool = False
+    """Whether the bot knows of the last push, and so may have completed it after this machine failed."""
+
     def is_outdated(self, text_digest: str) -> bool:
         """Return whether the unpublished work was done for another text of the issue than the one with this digest."""
         return self.misses_edit or self.text_digest not in ("", text_digest)
@@ -93,6 +96,10 @@ class IssueFiles:
             return FileLock(self._lock_path)
         return None
 
+    def get_report_path(self, turn: int) -> Path:
+        """Return the file for the report of a repair, or with the ``turn`` 0, of the issue's first commit."""
+        return self._saved_path.with_suffix(f".repair-{turn}" if turn else ".section")
+
     def read_saved_attempt(self) -> SavedAttempt:
         """Return the saved attempt, or an empty one if its file is missing or damaged.
 
@@ -109,6 +116,7 @@ class IssueFiles:
     def remove(self) -> None:
         """Remove the scratch folder and the saved attempt. The log stays."""
         remove_tree(self.scratch)
+        remove_file(self.get_report_path(0))
         remove_file(self._saved_path)
 
 
@@ -138,6 +146,10 @@ class Folder:
     def get_base_branch_files(self, repository: str) -> IssueFiles:
         """Return the files for testing the base branch of ``repository``, which is written as ``owner/name``."""
         return IssueFiles(self.root, f"{repository}#base")
+
+    def list_repair_reports(self) -> list[Path]:
+        """List the files with the reports of repairs that are not posted yet."""
+        return sorted(self.root.glob("issues/*+*+*.repair-*"))
 
     def get_failures_path(self, profile: str) -> Path:
         return self.root / "runners" / f"{profile}.failures.json"

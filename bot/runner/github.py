@@ -28,6 +28,8 @@ from bot.system.network.failures import describe_connection_error
 TIMEOUT_SECONDS = 30.0
 MAX_CONCURRENT_REQUESTS = 10
 MAX_RETRIES = 2
+READ_PAUSES_SECONDS = (0.25, 1, 3)
+"""The pauses before the repetitions of a read that got no answer, or an error of the server."""
 DEFAULT_RATE_LIMIT_SECONDS = 60
 """The wait that GitHub asks for after a rate limit that does not say when it ends."""
 LONGEST_WAIT_SECONDS = 120
@@ -95,7 +97,16 @@ class RunnerGitHub:
         await self._githubkit.__aexit__()
 
     async def send(self, call: Call) -> Outcome:
-        """Send a call. It is repeated only if it had no effect: after a rate limit, or with a renewed token."""
+        """Send a call. A write is repeated only if it had no effect: after a rate limit, or with a renewed token."""
+        outcome = await self._send_with_valid_token(call)
+        for seconds in READ_PAUSES_SECONDS:
+            if call.method != "GET" or not is_passing_failure(outcome):
+                break
+            await asyncio.sleep(seconds)
+            outcome = await self._send_with_valid_token(call)
+        return outcome
+
+    async def _send_with_valid_token(self, call: Call) -> Outcome:
         token = self._auth.token
         outcome = await self._send_request(call)
         if _is_unauthorized(outcome) and await self._auth.try_renew_token(token):
@@ -119,8 +130,9 @@ class RunnerGitHub:
         except RequestFailed as failure:
             response = failure.response
         except RequestError as error:
+            is_unsent = isinstance(error.exc, RedirectToOtherHost | httpx.ConnectError)
             # Its message may quote a header.
-            return NoAnswer(describe_connection_error(error.exc), sent=True)
+            return NoAnswer(describe_connection_error(error.exc), sent=not is_unsent)
         except TimeoutError:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
         except _RateLimitTooLong:
@@ -160,6 +172,13 @@ async def _repair_rate_limit_headers(response: httpx.Response) -> None:
     name = "retry-after" if "retry-after" in response.headers else "x-ratelimit-reset"
     if not re.fullmatch("[0-9]{1,10}", response.headers.get(name, "0")):
         response.headers["retry-after"] = str(DEFAULT_RATE_LIMIT_SECONDS)
+
+
+def is_passing_failure(outcome: Outcome) -> bool:
+    """Return whether a request got an error of the server, or no answer. It may have had its effect all the same."""
+    if isinstance(outcome, GitHubAnswer):
+        return outcome.status >= 500
+    return isinstance(outcome, NoAnswer) and outcome.sent
 
 
 def _is_unauthorized(outcome: Outcome) -> bool:

@@ -2,6 +2,7 @@
 
 import time
 from contextlib import AsyncExitStack
+from dataclasses import replace
 
 from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
@@ -13,6 +14,7 @@ from bot.runner.delivery import (
     WorkEvidence,
     build_commit_message,
     describe_delivery,
+    keep_report,
     open_or_update_pull,
 )
 from bot.runner.folder import Stage
@@ -20,7 +22,7 @@ from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.result import AttemptResult
+from bot.runner.result import AttemptResult, PlannedPush
 from bot.runner.work_tests import PassedWork, WorkTester
 
 MAX_PUSH_TRIES = 3
@@ -108,14 +110,22 @@ class WorkJudge:
         if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
             await self._claim.ensure_still_valid()  # it may have asked a question
             return self._report_no_change()
-        if job.joint and await workspace.rebase_onto_newest_tip():
-            return None
-        result = await self._test_and_publish(workspace, changes, context)
+        try:
+            if job.joint and await workspace.rebase_onto_newest_tip():
+                return None
+        except Outage as outage:  # The work has passed its check, so the agent is not the cause.
+            return AttemptResult(AgentAttemptEnding.PUSH_FAILED, str(outage))
+        result = await self._test_and_publish(workspace, changes, context, is_idle=is_idle)
         is_published = result is not None and result.delivered is not None
         return result._replace(broke_off=True) if result and is_published and is_idle else result
 
     async def _test_and_publish(
-        self, workspace: Workspace, changes: CheckedChanges, context: ContextReport
+        self,
+        workspace: Workspace,
+        changes: CheckedChanges,
+        context: ContextReport,
+        *,
+        is_idle: bool,
     ) -> AttemptResult | None:
         """Build the commit, test it and push it. Return None if the branch has changed on GitHub meanwhile."""
         job = self._job
@@ -136,7 +146,11 @@ class WorkJudge:
             )
         else:
             evidence = await self._gather_evidence(workspace, ignored, passed)
-            await self._confirm_push(workspace, commit or workspace.head_commit, passed)
+            await self._confirm_push(
+                workspace, commit, passed, broke_off=evidence.broke_off or is_idle
+            )
+            own_commit = commit or workspace.published_commit
+            keep_report(self._parts, job, workspace, context, evidence, commit=own_commit)
             result = await self._publish(workspace, changes, commit, context, evidence)
         return result and result._replace(
             passed=self._describe_pass(workspace, workspace.head_commit, passed)
@@ -182,18 +196,21 @@ class WorkJudge:
             undone_edits=workspace.undone_edits,
         )
 
-    async def _confirm_push(self, workspace: Workspace, commit: str, passed: PassedWork) -> None:
-        """Make sure that the work is still wanted, and tell the bot of its stand-ins.
+    async def _confirm_push(
+        self, workspace: Workspace, commit: str, passed: PassedWork, *, broke_off: bool
+    ) -> None:
+        """Make sure that the work is still wanted, and tell the bot of it. ``commit`` is empty if GitHub has it.
 
-        It must know of them before the push, since it may never hear how this attempt ends.
+        The bot must know of the work before the push, since it may never hear how this attempt ends.
         """
         self._claim.begin_stage("push", "pushing")
-        result = (
-            self._describe_pass(workspace, commit, passed)
-            if passed.surroundings.stand_ins
-            else None
+        work = describe_delivery(
+            self._parts, self._job, workspace, commit or workspace.published_commit
         )
-        await self._claim.ensure_still_valid(result)
+        result = self._describe_pass(workspace, commit or workspace.head_commit, passed)
+        await self._claim.ensure_still_valid(PlannedPush(work, result, broke_off))
+        saved = self._files.read_saved_attempt()
+        self._files.save_attempt(replace(saved, is_announced=self._job.takes_pushes))
 
     async def _publish(
         self,
@@ -227,5 +244,7 @@ class WorkJudge:
             detail,
             pull_request=pull.number,
             broke_off=evidence.broke_off,
-            delivered=describe_delivery(self._parts, self._job, workspace),
+            delivered=describe_delivery(
+                self._parts, self._job, workspace, workspace.published_commit
+            ),
         )

@@ -5,10 +5,12 @@ https://docs.github.com/rest/pulls/pulls
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Literal
 from urllib.parse import urlsplit
 
 from bot.errors import Outage
+from bot.github.files.comparison import build_containment_call, read_containment
 from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
 from bot.github.reader import (
@@ -18,6 +20,7 @@ from bot.github.reader import (
     read_item,
     require_answer,
 )
+from bot.runner.unclear_writes import send_write
 from bot.system.network.proxies import LOOPBACK_HOSTS
 from bot.vocabulary import IssueRef, RepoName
 
@@ -49,6 +52,7 @@ class _DescriptionResponse(GitHubShape):
 
 class _BranchResponse(GitHubShape):
     ref: str
+    sha: str = ""
     repo: ObjectWithId | None = None
 
 
@@ -156,12 +160,16 @@ class PullRequestClient:
         payload = {"title": title, "body": body, "head": branch, "base": base}
         path = f"{build_repository_path(ref.repo)}/pulls"
         subject = f"a pull request for {ref}"
-        outcome = await self.github.send(Call(None, "POST", path, body=payload | {"draft": True}))
+        find_pull = partial(self.find_branch_pull, ref.repo, branch)
+        draft_call = Call(None, "POST", path, body=payload | {"draft": True})
+        outcome = await send_write(self.github, draft_call, find_pull)
         if (
             isinstance(outcome, GitHubAnswer)
             and "draft pull requests are not" in _extract_error_message(outcome).lower()
         ):
-            outcome = await self.github.send(Call(None, "POST", path, body=payload))
+            outcome = await send_write(
+                self.github, Call(None, "POST", path, body=payload), find_pull
+            )
         if isinstance(outcome, GitHubAnswer) and outcome.status == 201:
             return PullRequest(
                 parse_shape(outcome.body, _PullResponse, subject).number,
@@ -170,8 +178,10 @@ class PullRequestClient:
                 base=base,
             )
         # The answer may have been lost, or an earlier request arrived late. GitHub allows one for each branch.
-        if (existing := await self.find_branch_pull(ref.repo, branch)) and existing.state == "open":
+        if existing := await find_pull():
             return existing
+        if outcome is None:
+            raise Outage(f"GitHub no longer shows {subject}")
         answer = require_answer(outcome, subject)
         raise Outage(
             f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
@@ -184,6 +194,13 @@ class PullRequestClient:
     async def was_closed_unmerged(self, pull: IssueRef) -> bool:
         shown = await self._fetch_pull(pull)
         return shown is not None and shown.state == "closed" and not shown.merged_at
+
+    async def contains_commit(self, pull: IssueRef, commit: str) -> bool:
+        shown = await self._fetch_pull(pull)
+        if shown is None or shown.head is None:
+            return False
+        call = build_containment_call(None, pull.repo, shown.head.sha, commit)
+        return shown.head.sha == commit or read_containment(await self.github.send(call))
 
     async def find_merge_commit(self, pull: IssueRef) -> str:
         """Return the commit that the merge, squash or rebase of ``pull`` left on its base, or "" if there is none."""
@@ -211,12 +228,20 @@ class PullRequestClient:
             parse_answer(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
         )
 
-    async def write_description(self, pull: IssueRef, body: str) -> None:
+    async def write_description(self, pull: IssueRef, body: str, old_body: str) -> None:
+        """Replace the description ``old_body``. Read it again afterwards, since another edit may have won."""
+
+        async def has_changed() -> bool:
+            return await self.read_description(pull) != old_body
+
         path = f"{build_repository_path(pull.repo)}/issues/{pull.number}"
         subject = f"the description of {pull}"
-        answer = require_answer(
-            await self.github.send(Call(None, "PATCH", path, body={"body": body})), subject
+        outcome = await send_write(
+            self.github, Call(None, "PATCH", path, body={"body": body}), has_changed
         )
+        if outcome is None:
+            return
+        answer = require_answer(outcome, subject)
         if answer.status != 200:
             raise Outage(
                 f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"

@@ -8,6 +8,14 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.fresh_checkout import BaseCommit
 
 
+class PlannedPush(NamedTuple):
+    """The part of its result that an attempt knows before it pushes."""
+
+    work: PushedWork
+    passed: PassedTests | None
+    broke_off: bool
+
+
 class AttemptResult(NamedTuple):
     """How an attempt has ended."""
 

@@ -23,6 +23,7 @@ from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.watcher import PinWatcher
 from bot.runner.result import AttemptResult
+from bot.runner.saved_reports import post_overdue_reports
 from bot.system.tasks import cancel_and_wait, wait_for
 
 LONG_POLL_SECONDS = 10
@@ -273,6 +274,7 @@ class AgentRunner:
         if self._error is None:
             await asyncio.gather(*map(self._sign_off_slot, waiting or [1]))
         if self._once and self._error is None:
+            await post_overdue_reports(self._parts)
             await self._remove_old_logs_and_workspaces()
 
     async def _sign_off_slot(self, slot: int) -> None:
@@ -293,6 +295,7 @@ class AgentRunner:
             if runner == self._work_request.runner:
                 self._open_slot(int(slot))
         while True:
+            await post_overdue_reports(self._parts)
             await self._remove_old_logs_and_workspaces()
             await asyncio.sleep(CLEANUP_INTERVAL_SECONDS)
 

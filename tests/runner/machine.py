@@ -14,6 +14,7 @@ from bot.config.user_token import build_user_auth
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, NEXT
+from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import AttemptExecutor
@@ -80,9 +81,9 @@ async def machine(tmp_path: Path) -> AsyncIterator[RunnerMachine]:
 
 
 @asynccontextmanager
-async def open_machine(tmp_path: Path, story) -> AsyncIterator[RunnerMachine]:
+async def open_machine(tmp_path: Path, story, variant=Variant()) -> AsyncIterator[RunnerMachine]:
     """Start a lab with ``story``, enroll a profile with its bot, and yield a runner that is connected to both."""
-    async with run_lab(tmp_path, story) as lab:
+    async with run_lab(tmp_path, story, variant) as lab:
         environment = lab.environment()
         offline = asyncio.Event()
 

@@ -7,7 +7,6 @@ from typing import Any, cast
 import pytest
 from msgspec import structs
 
-from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
@@ -125,8 +124,7 @@ async def test_interrupted_repair_comments_only_once_even_after_a_502_response(
     scene.pulls[0]["body"] = "Edited by a person."
     scene.status = 502
 
-    with pytest.raises(Outage):
-        await scene.deliver(REPAIR, broke_off=True)
+    await scene.deliver(REPAIR, broke_off=True)
     await scene.deliver(REPAIR, broke_off=True)
 
     (comment,) = scene.comments

@@ -84,6 +84,16 @@ async def test_failed_write_is_repeated_only_for_a_rate_limit_and_only_twice(
     assert len(server.asked) == requests
 
 
+@pytest.mark.parametrize(("status", "errors", "requests"), [(502, 2, 3), (503, 9, 4), (404, 1, 1)])
+async def test_read_is_repeated_only_after_a_server_error_and_only_three_times(
+    status: int, errors: int, requests: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(runner_github, "READ_PAUSES_SECONDS", (0, 0, 0))
+    async with connect(*[Say(status)] * errors, Say()) as (github, server):
+        await github.send(READ)
+    assert len(server.asked) == requests
+
+
 async def test_redirect_is_followed_only_on_the_same_host() -> None:
     async with connect(Say()) as (_, other):
         renamed = Say(301, headers={"location": "/api/v3/repositories/7"})
@@ -104,7 +114,7 @@ async def test_refused_token_is_renewed_and_an_error_never_quotes_it() -> None:
 async def test_request_to_a_silent_server_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner_github, "TIMEOUT_SECONDS", 0.05)
     async with connect() as (github, _):
-        assert await github.send(READ) == NoAnswer("no answer within 0.05 s", sent=True)
+        assert await github.send(WRITE) == NoAnswer("no answer within 0.05 s", sent=True)
 
 
 @pytest.mark.parametrize("is_remote", [True, False])

@@ -192,6 +192,14 @@ class JointBranchTarget(Struct, frozen=True, kw_only=True):
     """The number of the shared pull request that is open as far as the bot has read, if there is one."""
 
 
+class EarlierPush(Struct, frozen=True, kw_only=True):
+    """A commit that an earlier attempt was about to push. If the branch has it, the work needs no agent."""
+
+    commit: str
+    summary: str = ""
+    broke_off: bool = False
+
+
 class RunnerJob(Struct, frozen=True, kw_only=True):
     """One attempt at an issue, which the bot hands to a runner."""
 
@@ -242,6 +250,9 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts ``End.delivered``. An older bot refuses an ``End`` that has it."""
     takes_results: bool = False
     """Whether the bot accepts the fields ``passed`` and ``failed_command``. An older bot refuses them."""
+    takes_pushes: bool = False
+    """Whether the bot accepts ``Beat.pushing``. An older bot refuses it."""
+    earlier_push: EarlierPush | None = None
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
@@ -304,7 +315,11 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     ``push-failed`` if GitHub does not show the issue.
     """
     passed: PassedTests | None = None
-    """The result of the commit that the runner is about to push, if it needed stand-ins."""
+    """The result of the commit that the runner is about to push."""
+    pushing: "PushedWork | None" = None
+    """What the runner is about to push. The bot records it by itself if it finds it in a pull request."""
+    broke_off: bool = False
+    """Whether the agent did not finish that work."""
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):

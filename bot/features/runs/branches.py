@@ -7,7 +7,7 @@ import re
 from hashlib import sha256
 
 from bot.github.feedback import MergeablePull
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -33,6 +33,11 @@ def build_joint_branch_name(plan: IssueId) -> str:
 
 def is_runner_branch(branch: str, item: IssueId, state: State) -> bool:
     """Return whether a runner would push the work on ``item`` to ``branch``."""
-    if member := JOINT_RUN_MEMBERS.of(state).get(item):
+    return is_branch_of_work(branch, item, JOINT_RUN_MEMBERS.of(state).get(item))
+
+
+def is_branch_of_work(branch: str, item: IssueId, member: JointRunMember | None) -> bool:
+    """Return whether ``branch`` is that of the joint run of ``member``, or without one, that of ``item`` alone."""
+    if member:
         return re.fullmatch(rf"{build_joint_branch_name(member.plan)}(-\d+)?", branch) is not None
     return re.fullmatch(rf"ecos/{item.number}(-.*)?", branch) is not None

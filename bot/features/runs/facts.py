@@ -274,8 +274,7 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
         fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
     )
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
-    is_new_pull = fact.pull and run and run.pull != fact.pull
-    is_opened = is_new_pull and fact.pull and not list_pull_members(fact.pull, branch)
+    is_opened = fact.pull and run and is_newly_opened(fact.pull, run, branch)
     account = replace(
         account,
         pause=update_pause(account.pause, fact.item, fact.ending, now),
@@ -288,6 +287,11 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
     if run is not None:
         AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.turn, now), index)
+
+
+def is_newly_opened(pull: IssueId, run: Run, state: State) -> bool:
+    """Return whether ``pull``, which has the work of ``run``, is yet to be counted among those that were opened."""
+    return run.pull != pull and not list_pull_members(pull, state)
 
 
 def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instant) -> Run:

@@ -6,23 +6,26 @@ from bot.features.runs import (
     joint_facts,
     joint_rules,
     pin_facts,
+    push_facts,
+    push_rules,
     requests,
     rules,
     texts,
 )
-from bot.features.runs.result_watcher import UndeliveredResultWatcher
+from bot.features.runs.push_watcher import PushWatcher
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 AGENT_RUNS_FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, *joint_facts.FOLDS, *pin_facts.FOLDS, requests.FOLD),
+    folds=(*facts.FOLDS, *joint_facts.FOLDS, *pin_facts.FOLDS, *push_facts.FOLDS, requests.FOLD),
     tables=(
         AGENT_RUNS,
         PROFILE_ACCOUNTS,
@@ -32,6 +35,7 @@ AGENT_RUNS_FEATURE = Feature(
         RUNNER_DELIVERIES,
         PULL_TESTS,
         UNDELIVERED_RESULTS,
+        PENDING_PUSHES,
     ),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=(
@@ -39,13 +43,15 @@ AGENT_RUNS_FEATURE = Feature(
         *requests.LOG_DESCRIPTIONS,
         *joint_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
+        *push_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,
         requests.decide_run_request,
         joint_rules.decide_together,
         pin_facts.decide_test_report,
+        push_rules.decide_push,
     ),
-    decision_inputs=(rules.NEEDS, requests.NEEDS, pin_facts.NEEDS),
-    workers=(LostAttemptWatcher, UndeliveredResultWatcher),
+    decision_inputs=(rules.NEEDS, requests.NEEDS, pin_facts.NEEDS, push_rules.NEEDS),
+    workers=(LostAttemptWatcher, PushWatcher),
 )

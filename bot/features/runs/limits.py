@@ -175,6 +175,8 @@ class ProfileBudget:
             return InterventionReason.TURNS
         if not is_repair and self._is_limit_reached("attempts", run.used.attempts):
             return InterventionReason.ATTEMPTS
+        if run.waits_for_publishing:  # That needs no agent, and so neither time nor money.
+            return None
         if self._is_limit_nearly_reached("minutes", run.used.time):
             return InterventionReason.MINUTES
         return (

@@ -41,7 +41,7 @@ class PinsCalled(FeatureInbound):
 
 @kind("push-announced")
 class PushAnnounced(FeatureInbound):
-    """A runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
+    """An older runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
 
     item: IssueId
     result: CommitResult
@@ -205,7 +205,7 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         UndeliveredResultChanged,
         lambda fact, log: (
-            f"the test result of {log.format_item(fact.item)} {'waits for' if fact.result else 'has'} its pull request"
+            f"the test result of {log.format_item(fact.item)} is {'pending' if fact.result else 'settled'}"
         ),
     ),
     LogDescription(CommitTested, _describe_result),

@@ -12,9 +12,9 @@ from bot.features.claims.messages import WorkRefused
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.counting import count_failed_repairs
 from bot.features.claims.repairs.facts import RepairNoted
-from bot.features.claims.repairs.tracking import find_pull_maker
+from bot.features.claims.repairs.tracking import record_pull_maker
 from bot.features.claims.rules import evaluate_work_call
-from bot.features.runs import joint_rules
+from bot.features.runs import joint_rules, push_rules
 from bot.features.runs.facts import (
     AttemptBegun,
     AttemptCharged,
@@ -60,8 +60,6 @@ from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_clo
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import (
     RepairReason,
-    get_repair_state,
-    is_open_same_repo_pull,
     list_flaw_names,
     list_open_repair_requests,
 )
@@ -338,6 +336,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     if (booking := find_booking(call.profile, call.token, state)) is None:
         return Decision(decide_late_charge(call, state))
     item = booking.item
+    if call.ending is AgentAttemptEnding.VANISHED and push_rules.has_announced_push(booking, state):
+        call = replace(call, ending=AgentAttemptEnding.PUSH_FAILED)  # The work had passed.
     ended = build_attempt_ended(call, booking)
     if ended.pull and not call.delivery and _is_retest_attempt(booking, call.profile, state):
         ended = replace(ended, only_tested=True)
@@ -351,7 +351,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     test_facts = (
         deliver_result(item, ended.pull, call.result, state) if ended.pull and call.result else ()
     )
-    return claim_decision + Decision((*membership_facts, *test_facts))
+    push_facts = push_rules.decide_push_at_attempt_end(call, booking, situation.known)
+    return claim_decision + Decision((*membership_facts, *test_facts, *push_facts))
 
 
 def _is_retest_attempt(booking: AttemptBooking, profile: str, state: State) -> bool:
@@ -417,13 +418,7 @@ def _decide_pull_delivered(
     if claim is not None:
         yield from repairs.finish_repair(WorkCalled(item, WorkCallVerb.DONE, claim.holder), state)
         yield ClaimRenewed(item, HOUR)
-    repair = get_repair_state(pull, state)
-    if (
-        is_open_same_repo_pull(pull, state)
-        and not repair.maker
-        and (maker := find_pull_maker(pull, state))
-    ):
-        yield RepairNoted(pull, replace(repair, maker=maker))
+    yield from record_pull_maker(pull, state)
 
 
 def decide_limits_change(call: LimitsCalled, state: State, now: Instant) -> tuple[Fact, ...]:

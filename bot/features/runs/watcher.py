@@ -7,6 +7,7 @@ from bot.features.runs.branches import (
     is_runner_branch,
 )
 from bot.features.runs.facts import EndCalled
+from bot.features.runs.push_rules import has_announced_push
 from bot.features.runs.rules import estimate_time_of_lost_attempt, find_booking_claim
 from bot.frozen import replace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -60,11 +61,13 @@ class LostAttemptWatcher(FeatureWorker):
         """Return the call that ends a lost attempt, with its pull request if the runner had opened one.
 
         The runner may have opened its pull request just before it was killed. That pull request still gets
-        its repairs.
+        its repairs. A push that the runner has announced is left to ``PushWatcher``.
         """
         context = self._context
         item = booking.item
         call = build_vanished_end_call(profile, booking, context.now)
+        if has_announced_push(booking, context.state):
+            return call
         pull = find_closing_pull(item, context.state)
         if booking.turn or pull is None or pull.id.repo != item.repo:
             return call

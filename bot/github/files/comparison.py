@@ -5,7 +5,12 @@ https://docs.github.com/rest/commits/commits#compare-two-commits
 
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
-from bot.github.reader import build_repository_path, parse_answer, quote_path_segment
+from bot.github.reader import (
+    build_repository_path,
+    parse_answer,
+    quote_path_segment,
+    require_answer,
+)
 from bot.vocabulary import InstallationId, RepoName
 
 MAX_COMPARISON_FILES = 300
@@ -73,7 +78,7 @@ def read_pull_commit_range(outcome: Outcome) -> PullCommitRange:
 
 
 def build_comparison_call(
-    installation: InstallationId, repo: RepoName, base: str, head: str
+    installation: InstallationId | None, repo: RepoName, base: str, head: str
 ) -> Call:
     """Build the request for what ``head`` has changed since it diverged from ``base``. The client does not
     cache the large answer.
@@ -85,3 +90,16 @@ def build_comparison_call(
 def read_comparison(outcome: Outcome) -> CommitComparison:
     """Return the commits and changed files of a comparison. Raises Outage."""
     return parse_answer(outcome, CommitComparison, "a diff")
+
+
+def build_containment_call(
+    installation: InstallationId | None, repo: RepoName, head: str, commit: str
+) -> Call:
+    """Build the request that shows whether ``commit`` is ``head`` or one of its ancestors."""
+    return build_comparison_call(installation, repo, base=head, head=commit)
+
+
+def read_containment(outcome: Outcome) -> bool:
+    """Return whether the head contains the commit. One that GitHub does not show is not contained. Raises Outage."""
+    answer = require_answer(outcome, "a diff")
+    return answer.status == 200 and read_comparison(answer).total_commits == 0

@@ -15,6 +15,7 @@ from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
 from bot.runner.git.record import WorkspaceRecord
+from bot.runner.github import READ_PAUSES_SECONDS
 from bot.runner.pulls import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.private_files import make_private_folder
@@ -36,6 +37,10 @@ _CONTENT_REJECTION_PATTERN = re.compile(
 A rule about addresses, signatures or branch names is not such a reason.
 """
 _CANNOT_NEGOTIATE_PATTERN = re.compile("requires protocol v2|does not support wait-for-done")
+_PASSING_FAILURE_PATTERN = re.compile(
+    r"returned error: 5\d\d|RPC failed; (?:HTTP 5|curl)|Empty reply|Connection (?:was )?reset|early EOF"
+)
+"""Matches what git says after an error of the server, or when the connection broke."""
 _MAX_REASON_CHARACTERS = 3_000
 _CLONE_SETTINGS = {
     "core.logAllRefUpdates": "always",
@@ -115,6 +120,18 @@ class BareClone:
         no_rewriting = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
         return self._bind_to_clone(git).with_settings(_NETWORK_SETTINGS | header | no_rewriting)
 
+    async def _read_remote(self, git: Git, remote: RemoteRepository, *arguments: str) -> str:
+        """Run a command that only reads from GitHub, and repeat it after an error that may pass."""
+        remote_git = self._bind_with_credentials(git, remote)
+        for seconds in READ_PAUSES_SECONDS:
+            try:
+                return await remote_git(*arguments)
+            except GitFailed as failure:
+                if not _PASSING_FAILURE_PATTERN.search(failure.errors):
+                    raise
+            await asyncio.sleep(seconds)
+        return await remote_git(*arguments)
+
     async def fetch(
         self, remote: RemoteRepository, branch: str = BRANCH_PREFIX, base: str = ""
     ) -> dict[str, str]:
@@ -153,8 +170,8 @@ class BareClone:
         branches_by_ref = {
             f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name
         }
-        output = await self._bind_with_credentials(self.unbound_git, remote)(
-            "ls-remote", "--", remote.clone_url, *branches_by_ref
+        output = await self._read_remote(
+            self.unbound_git, remote, "ls-remote", "--", remote.clone_url, *branches_by_ref
         )
         tips = {ref: commit for commit, ref in map(str.split, output.splitlines())}
         for ref, name in branches_by_ref.items():
@@ -173,15 +190,15 @@ class BareClone:
             self._remove_stale_locks("*.lock", "refs/**/*.lock")
             refspecs = ("+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*")
             options = ("--quiet", "--prune", "--no-write-fetch-head")
-            await self._bind_with_credentials(git, remote)(
-                "fetch", *options, "--", remote.clone_url, *refspecs
+            await self._read_remote(
+                git, remote, "fetch", *options, "--", remote.clone_url, *refspecs
             )
             return await self.read_refs()
 
     async def list_remote_tags(self, remote: RemoteRepository) -> dict[str, str]:
         """Return the object of each tag on GitHub, by its ref, without fetching anything."""
-        output = await self._bind_with_credentials(self.unbound_git, remote)(
-            "ls-remote", "--tags", "--refs", "--", remote.clone_url
+        output = await self._read_remote(
+            self.unbound_git, remote, "ls-remote", "--tags", "--refs", "--", remote.clone_url
         )
         return {ref: target for target, ref in map(str.split, output.splitlines())}
 
@@ -200,8 +217,8 @@ class BareClone:
         refspecs = (f"+refs/heads/{name}:{ORIGIN_REF_PREFIX}{name}" for name in branch_patterns)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
         try:
-            await self._bind_with_credentials(git, remote)(
-                "fetch", *options, "--", remote.clone_url, *refspecs
+            await self._read_remote(
+                git, remote, "fetch", *options, "--", remote.clone_url, *refspecs
             )
         except GitFailed as failure:
             if "couldn't find remote ref" not in str(failure):

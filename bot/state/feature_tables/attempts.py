@@ -123,6 +123,15 @@ class Run:
     def is_running(self) -> bool:
         return bool(self.attempts) and self.attempts[-1].ending is None
 
+    @property
+    def waits_for_publishing(self) -> bool:
+        """Whether finished work could not be published, and no attempt has got as far as that work since."""
+        early_endings = (AgentAttemptEnding.CLONE_FAILED, AgentAttemptEnding.STOPPED)
+        for attempt in reversed(self.attempts):
+            if attempt.time or attempt.ending not in early_endings:
+                return attempt.ending is AgentAttemptEnding.PUSH_FAILED
+        return False
+
 
 @dataclass(frozen=True, slots=True)
 class AttemptBooking:

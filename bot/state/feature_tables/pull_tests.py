@@ -70,7 +70,7 @@ class PullTests:
 PULL_TESTS = FeatureTable("pull-tests", IssueId, PullTests)
 """The test results of each pull request. The runners of earlier releases report none."""
 UNDELIVERED_RESULTS = FeatureTable("undelivered-results", IssueId, CommitResult)
-"""For an issue, the result with stand-ins of the commit that its runner was about to push.
+"""For an issue, the result of the commit that its runner was about to push.
 
 The runner may never report the end of that attempt, although the commit reaches a pull request.
 """

@@ -158,6 +158,21 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
     return (RepairNoted(pull, unfinished),)
 
 
+def resolve_handed_causes(pull: IssueId, state: State) -> Fact:
+    """Return the fact that resolves the causes with which the last repair of ``pull`` began."""
+    repair = get_repair_state(pull, state)
+    answered = (*repair.answered, *repair.handed)
+    resolved = replace(
+        repair,
+        requests=tuple(request for request in repair.requests if request.key not in repair.handed),
+        handed=(),
+        answered=tuple(
+            cause.key for cause in list_repairable_failures(pull, state) if cause.key in answered
+        ),
+    )
+    return RepairNoted(pull, resolved)
+
+
 def finish_repair(call: WorkCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts about repairs that follow from the holder's ``done``.
 
@@ -167,22 +182,8 @@ def finish_repair(call: WorkCalled, state: State) -> tuple[Fact, ...]:
     claim = CLAIMS.of(state).get(call.item)
     facts = list[Fact]()
     if claim and claim.is_repairing and claim.pull:
-        repair = get_repair_state(claim.pull, state)
-        answered = (*repair.answered, *repair.handed)
-        repair = replace(
-            repair,
-            requests=tuple(
-                request for request in repair.requests if request.key not in repair.handed
-            ),
-            handed=(),
-            answered=tuple(
-                cause.key
-                for cause in list_repairable_failures(claim.pull, state)
-                if cause.key in answered
-            ),
-        )
         back_in_review = ClaimStaged(call.item, ClaimStage.IN_REVIEW, claim.pull)
-        facts += RepairNoted(claim.pull, repair), ClaimRenewed(call.item), back_in_review
+        facts += resolve_handed_causes(claim.pull, state), ClaimRenewed(call.item), back_in_review
     if call.pull and call.own_pull and is_open_same_repo_pull(call.pull, state):
         repair = get_repair_state(call.pull, state)
         if not repair.maker:

@@ -83,6 +83,14 @@ def _list_affected_pulls(inbound: Inbound, state: State) -> list[IssueId]:
     return [pull for pull in pulls if pull in state.items]
 
 
+def record_pull_maker(pull: IssueId, state: State) -> Iterator[Fact]:
+    """Yield the fact that records which agent opened ``pull``, if that has become known."""
+    repair = get_repair_state(pull, state)
+    lacks_maker = is_open_same_repo_pull(pull, state) and not repair.maker
+    if lacks_maker and (maker := find_pull_maker(pull, state)):
+        yield RepairNoted(pull, replace(repair, maker=maker))
+
+
 def find_pull_maker(pull: IssueId, state: State) -> str:
     """Return the name of the agent that opened ``pull``, or an empty string if none did.
 

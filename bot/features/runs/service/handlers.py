@@ -20,6 +20,7 @@ from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.joint_rules import find_closed_pull
 from bot.features.runs.limits import build_budget
+from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.service import listing, pins, requesting
 from bot.features.runs.service.merge_hold import (
     WAITS_TO_MERGE_MESSAGE,
@@ -230,7 +231,9 @@ class RunService:
                 caller, booking
             ):
                 await self._runner_calls.submit(call)
-            if params.passed:
+            if params.pushing:
+                await self._record_push(caller, booking, params.pushing, params)
+            elif params.passed:
                 await pins.record_announced_push(
                     self._runner_calls, caller, booking.item, params.passed
                 )
@@ -280,6 +283,17 @@ class RunService:
             dollars_left=dollars_left,
             stale=_explain_publishing_delay(caller, booking, staleness),
         )
+
+    async def _record_push(
+        self, caller: Caller, booking: AttemptBooking, work: types.PushedWork, params: types.Beat
+    ) -> None:
+        """Record the work that an attempt is about to push, with its test result. Raises Outage."""
+        delivery, texts = self._build_delivery(
+            booking, work, booking.item, broke_off=params.broke_off
+        )
+        result = pins.build_commit_result(params.passed, caller) if params.passed else None
+        call = PushCalled(booking.item, caller.holder.agent, booking.token, delivery, result)
+        await self._runner_calls.submit(call, *texts)
 
     async def _find_stop_for_competing_pull(
         self, caller: Caller, booking: AttemptBooking
@@ -381,22 +395,30 @@ class RunService:
             or call.ending is not AgentAttemptEnding.PULL_REQUEST
         ):
             return call, []
-        summary, tests = (
-            self._calls.build_text(words, call.item) if words else None
-            for words in (delivered.summary, "\n".join(delivered.tests))
-        )
-        delivery = Delivery(
-            call.pull,
-            delivered.commit,
-            summary.id if summary else None,
-            tests.id if tests else None,
-            is_repair=booking.turn,
-            broke_off=call.broke_off,
+        delivery, texts = self._build_delivery(
+            booking, delivered, call.pull, broke_off=call.broke_off
         )
         # The name of any other branch has words of the issue's title, which must stay erasable.
         branch = delivered.branch if call.item in JOINT_RUN_MEMBERS.of(caller.state) else ""
-        texts = [text for text in (summary, tests) if text]
         return replace(call, delivery=delivery, branch=branch), texts
+
+    def _build_delivery(
+        self, booking: AttemptBooking, work: types.PushedWork, pull: IssueId, *, broke_off: bool
+    ) -> tuple[Delivery, list[Text]]:
+        """Return the record of ``work``, and the texts that must be stored with it."""
+        summary, tests = (
+            self._calls.build_text(words, booking.item) if words else None
+            for words in (work.summary, "\n".join(work.tests))
+        )
+        delivery = Delivery(
+            pull,
+            work.commit,
+            summary.id if summary else None,
+            tests.id if tests else None,
+            is_repair=booking.turn,
+            broke_off=broke_off,
+        )
+        return delivery, [text for text in (summary, tests) if text]
 
     async def record_base_result(self, caller: Caller, params: types.BaseReport) -> bool:
         """Record whether the base branch of a repository in backoff passed, and return whether the backoff

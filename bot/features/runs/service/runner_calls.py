@@ -4,10 +4,11 @@ from bot.api.calls import Calls
 from bot.errors import Outage, RequestParked
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
 from bot.features.runs.pin_facts import PushAnnounced
+from bot.features.runs.push_facts import PushCalled
 from bot.record.text import Text
 from bot.vocabulary import IssueId, RepoId
 
-RunnerCall = StartCalled | BeatCalled | EndCalled | BaseCalled | PushAnnounced
+RunnerCall = StartCalled | BeatCalled | EndCalled | BaseCalled | PushAnnounced | PushCalled
 _CallKey = tuple[type[RunnerCall], IssueId | RepoId]
 
 

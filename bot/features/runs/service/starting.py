@@ -65,6 +65,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -612,6 +613,17 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
     )
 
 
+def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.EarlierPush | None:
+    push = PENDING_PUSHES.of(caller.state).get(booking.item)
+    delivery = push.delivery if push else None
+    if delivery is None or delivery.is_repair != booking.turn:
+        return None
+    summary = caller.get_stored_text(delivery.summary) if delivery.summary else None
+    return types.EarlierPush(
+        commit=delivery.commit, summary=summary or "", broke_off=delivery.broke_off
+    )
+
+
 def _add_attempt_to_job(
     caller: Caller, state: State, job: types.RunnerJob, booking: AttemptBooking
 ) -> types.RunnerJob | None:
@@ -627,6 +639,8 @@ def _add_attempt_to_job(
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         takes_delivery=True,
         takes_results=True,
+        takes_pushes=True,
+        earlier_push=_describe_earlier_push(caller, booking),
         attempt=attempt.number,
         turn=run.total.turns + 1 if booking.turn else 0,
         token=booking.token,

@@ -1,0 +1,32 @@
+"""The table of the pushes that runners have begun, and for which they have reported no pull request yet.
+
+``features/runs`` writes the table.
+"""
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.deliveries import Delivery
+from bot.state.feature_tables.joint_runs import JointRunMember
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Index, IssueId
+
+
+@dataclass(frozen=True, slots=True)
+class PendingPush:
+    """All that ecos needs to record an attempt's success, if the work reaches a pull request without a report."""
+
+    profile: str
+    runner: str
+    token: Index
+    """The token of the attempt."""
+    delivery: Delivery | None = None
+    """What the runner has announced, with the issue in place of the pull request. Older runners announce nothing."""
+    member: JointRunMember | None = None
+    """The issue's place in its joint run, which it loses when its attempt fails."""
+    repaired_pull: IssueId | None = None
+    """The pull request that the push repairs."""
+    repaired_causes: tuple[str, ...] = ()
+    """The keys of the causes with which that repair began."""
+
+
+PENDING_PUSHES = FeatureTable("pending-pushes", IssueId, PendingPush)
+"""The last push that was begun for each issue. It stays until the work has its pull request, or the issue ends."""

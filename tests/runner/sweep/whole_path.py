@@ -1,0 +1,177 @@
+"""Takes a plan from its split to its merge, with polling, a personal token, real git and a pinned submodule."""
+
+import asyncio
+from contextlib import aclosing
+from dataclasses import replace
+
+from bot.features.drafts.table import list_open_drafts
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import TOGETHER
+from bot.lab.demo.polling import PollAs
+from bot.lab.demo.run import Variant
+from bot.lab.runs.ci import ScriptedCi
+from bot.lab.runs.lab import PROFILE, shop
+from bot.lab.runs.person import name_of
+from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins
+from bot.lab.sandbox.model.commits import tip
+from bot.record.draft import DraftPurpose
+from bot.runner.slots import AgentRunner
+from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.repairs import list_flaw_names
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+from tests.runner.sweep.network import Network
+from tests.runner.sweep.outcome import build_agent_script, describe_work
+
+PLAN = "shop/api#1"
+PLAN_TEXT = """\
+## Phase 1
+- [ ] api: Create cards
+  Give each card a code.
+
+## Phase 2
+- [ ] api: Redeem cards
+  Take the amount off the price.
+
+## Phase 3
+- [ ] web: Sell a card
+  Add a button.
+"""
+ISSUES = ("shop/api#2", "shop/api#3", "shop/web#1")
+LIBRARY_PULL = "shop/api#4"
+MAX_IDLE_GLANCES = 600
+"""A step has stalled after this many glances at which no attempt ran. Each skips at least a second."""
+
+
+class WholePath:
+    """One run. A person gives each command once: split, approve, one request for a change, and merge.
+
+    Each kind of request for which ``is_chosen`` holds fails in ``way``: once after each command and each new commit.
+    """
+
+    def __init__(self, way=None, is_chosen=lambda _: False):
+        self.network = Network(self._choose_fault)
+        self._way = way
+        self._is_chosen = is_chosen
+        self._step = ""
+        self._faults = set()
+        self._events = []
+
+    def _choose_fault(self, kind):
+        fault = (kind, self._step, len(self._store.commits))
+        if fault in self._faults or not self._is_chosen(kind):
+            return None
+        self._faults.add(fault)
+        return self._way
+
+    @property
+    def _store(self):
+        return self._lab.stage.world.store
+
+    @property
+    def _state(self):
+        return self._lab.stage.run.bot.state
+
+    async def play(self, folder):
+        """Return a description of how the run has ended."""
+        policy = {**CODE_SHARING_POLICY, "merge": True, "master_issues": [PLAN]}
+        story = shop("api", "web", policy=policy)
+        async with open_machine(folder, story, Variant(poll=PollAs.TOKEN)) as machine:
+            await self._prepare(machine)
+            self.network.connect(machine)
+            parts = replace(machine.parts, report=self._events.append)
+            limits = runs.ProfileLimits(attempts=1)
+            runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", plan=PLAN, limits=limits))
+            async with aclosing(self.network):
+                self._running = asyncio.create_task(runner.run())
+                try:
+                    return await self._act_as_person()
+                finally:
+                    runner.stop()
+                    await self._running
+
+    async def _prepare(self, machine):
+        lab = self._lab = machine.lab
+        self._library, self._app = sorted(self._store.repositories)
+        add_submodule(lab, self._app, self._library)
+        self._ci = ScriptedCi(lab)
+        agent = ("sh", "-c", build_agent_script(lab))
+        machine.configure(command=agent, output="claude", setup=(SETUP_COMMAND,), test=(("true",),))
+        lab.open("api", "Sell gift cards", PLAN_TEXT)
+        await lab.stage.rest()
+        await machine.parts.bot.call(TOGETHER, runs.Together(PLAN))
+
+    async def _act_as_person(self):
+        lab = self._lab
+        lab.comment(PLAN, "/ecos split")
+        await self._wait("split", self._is_proposal_shown)
+        await self._let_time_pass()
+        lab.comment(PLAN, "/ecos approve")
+        await self._wait("run", lambda: self._is_ready_for_review(deliveries=3))
+        lab.comment(LIBRARY_PULL, "/ecos repair Add a line.")
+        await self._wait("repair", lambda: self._is_ready_for_review(deliveries=4))
+        await self._let_time_pass()
+        lab.comment(PLAN, "/ecos merge")
+        await self._wait("merge", lambda: lab.is_closed(*ISSUES))
+        await self._let_time_pass()
+        return self._describe_end()
+
+    def _is_proposal_shown(self):
+        drafts = list_open_drafts(self._lab.issue(PLAN).at, self._state, DraftPurpose.SPLIT)
+        return drafts and any("/ecos approve" in body for body in self._lab.comments(PLAN))
+
+    def _is_ready_for_review(self, deliveries):
+        state = self._state
+        pulls = [item for item in self._store.issues.values() if item.branch]
+        return (
+            sum(map(len, RUNNER_DELIVERIES.of(state).values())) >= deliveries
+            and all(state.heads.get(pull.at) == pull.branch.head for pull in pulls)
+            and not any(list_flaw_names(pull.at, state) for pull in pulls)
+        )
+
+    async def _wait(self, step, condition):
+        """Run CI until ``condition`` holds, and skip the waits while no attempt runs."""
+        self._step = step
+        for _ in range(MAX_IDLE_GLANCES):
+            await asyncio.sleep(0.1)
+            while (account := get_profile_account(PROFILE, self._state)).running:
+                assert not self._running.done()
+                await asyncio.sleep(0.1)
+            await self._lab.stage.bot.mind()
+            self._ci.run_jobs()
+            if condition():
+                return
+            now = self._lab.stage.clock()
+            is_held_up = any(backoff.until > now for backoff in account.backoffs)
+            self._lab.skip(20_000 if is_held_up else 2_000)
+        details = [event.detail for event in self._events if event.ending]
+        raise AssertionError(
+            "\n".join((f"The {step} stalls.", *details, *self._lab.comments(PLAN)[-2:]))
+        )
+
+    async def _let_time_pass(self):
+        self._lab.skip(20_000)
+        await self._lab.stage.rest()
+
+    def _describe_end(self):
+        lab = self._lab
+        store = self._store
+        pins = read_pins(lab, self._app, tip(store, self._app))
+        items = {
+            name_of(store, at): (
+                item.title,
+                item.open,
+                bool(item.merged_at),
+                len([*store.comments_on(at)]),
+            )
+            for at, item in store.issues.items()
+        }
+        return {
+            **items,
+            **{f"work on {issue}": describe_work(lab, issue) for issue in ISSUES},
+            "plan": lab.issue(PLAN).body,
+            "files": [lab.files("api"), lab.files("web")["issue-1.txt"]],
+            "pins the merged library": pins == {"api": tip(store, self._library)},
+            "forbidden": lab.faults(),
+            "parked": [cause for cause, waiting in self._state.waiting.items() if waiting.parked],
+        }
