@@ -25,8 +25,8 @@ from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.trial import prepare_trial
+from bot.runner.branch_lock import PlanBranchLock
 from bot.runner.claim import AttemptClaim
-from bot.runner.delivery import clear_agent_summary
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.push_errors import (
@@ -100,7 +100,8 @@ class AttemptExecutor:
         self._files = parts.folder.get_issue_files(job.item)
         self._blame = FailureJudge(parts, job, self.claim.trial_progress)
         self._tester = WorkTester(parts, self.claim, self._blame)
-        self._judge = WorkJudge(parts, self.claim, self._tester)
+        self._branch_lock = PlanBranchLock(self.claim)
+        self._judge = WorkJudge(parts, self.claim, self._tester, self._branch_lock)
 
     async def run(self) -> AttemptResult:
         """Run the attempt while renewing its claim, and return its result once no process is left.
@@ -199,6 +200,9 @@ class AttemptExecutor:
             if unfinished and was_judging:
                 return unfinished
             conflicts = await self._prepare_workspace(workspace)
+            if was_judging and conflicts and job.joint:
+                detail = f"its agent will resolve the conflicts with {workspace.branch}"
+                return AttemptResult(AgentAttemptEnding.STOPPED, detail)
             if was_judging:
                 return await self._judge.judge_work(
                     workspace, await context_task, passed_before=saved.stage == "push"
@@ -217,6 +221,8 @@ class AttemptExecutor:
             if not self.claim.has_allowance:
                 spent = "time" if job.seconds_left == 0 else "money"
                 return AttemptResult(AgentAttemptEnding.LIMIT, f"its {spent} is used up")
+            if not conflicts:
+                await self._branch_lock.release()
             surroundings = await self._tester.place_surroundings(workspace)
             if failure := await self._tester.set_up_workspace(workspace, surroundings):
                 if failure.ending in NOT_STARTED_ENDINGS:
@@ -225,7 +231,13 @@ class AttemptExecutor:
             return await self._run_agent_and_judge(
                 workspace, surroundings, await context_task, conflicts
             )
+        except PlanBranchConflict:
+            if not job.turn:
+                # The work is finished. If others resolve its conflict with the base, it needs no agent.
+                self._update_saved_state(unpushed_turn=job.turn)
+            raise
         finally:
+            await self._branch_lock.release()
             await cancel_and_wait(context_task)
 
     def _forget_completed_push(self) -> None:
@@ -263,9 +275,17 @@ class AttemptExecutor:
         return bool(reasons) and reasons <= _REPAIRS_POSSIBLE_WITHOUT_AGENT
 
     async def _prepare_workspace(self, workspace: Workspace) -> tuple[str, ...]:
-        """Prepare the workspace, and return the files in which a merge left conflicts."""
+        """Prepare the workspace, and return the files in which a merge left conflicts.
+
+        If there are any, the attempt holds the lock of its plan's branch, and has the newest commit there.
+        """
         branch = workspace.branch
+        if workspace.has_unpublished_commit:
+            # First, since rebasing work twice would put conflict markers inside conflict markers.
+            await self._branch_lock.acquire(workspace)
         conflicts = await workspace.prepare()
+        if conflicts and await self._branch_lock.acquire(workspace):
+            conflicts = await workspace.prepare()
         await self._check_joint_pull_not_rejected(workspace)
         if workspace.set_aside_location:
             detail = (
@@ -324,7 +344,9 @@ class AttemptExecutor:
             return self.claim.stopped.result()
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
             return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
-        if await post_question(self._parts, self.job, workspace):
+        if await post_question(
+            self._parts, self.job, workspace, has_finished=agent_exit.kind == "exited"
+        ):
             return AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
         if agent_exit.kind != "silent":
             self.claim.begin_stage("judge", "testing")
@@ -367,10 +389,11 @@ class AttemptExecutor:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
         """
+        summary = self._parts.get_agent_summary(self.job)
+        summary.begin_turn(self.job.turn, continues_work=workspace.has_unpublished_commit)
         prompt = self._parts.build_prompt(
             self.job, context, conflicts, surroundings.describe_for_agent(), workspace.undone_edits
         )
-        clear_agent_summary(self._parts, self.job)
         self._update_saved_state(
             before=workspace.commit,
             error=_INTERRUPTED_MESSAGE,

@@ -51,11 +51,6 @@ class WorkEvidence:
     """The files of siblings that the agent changed."""
 
 
-def clear_agent_summary(parts: RunnerParts, job: RunnerJob) -> None:
-    """Remove what an earlier agent said about its work. Call it before each agent starts."""
-    parts.get_agent_summary(job).begin_turn(job.turn)
-
-
 def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
     return render_commit_subject(_mask_title(parts, job))
 
@@ -146,7 +141,7 @@ def _build_report(
     commands = [[*map(clean, words)] for words in parts.profile.test_commands_for(job.repository)]
     return Report(
         profile=parts.profile.name,
-        summary=clean(parts.get_agent_summary(job).read_text(job.turn)),
+        summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
         tests=[*map(shell_join, commands)],
         ignored=[*map(clean, evidence.ignored)],
         broke_off=evidence.broke_off,

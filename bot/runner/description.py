@@ -14,6 +14,7 @@ from bot.features.runs.pin_arguments import PinTarget
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
+from bot.text.agent_reports import read_agent_report
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
 from bot.text.links import read_links
@@ -220,9 +221,12 @@ def _is_ending_readable(ending: str, description: str) -> bool:
 
 def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH) -> str:
     texts = _get_texts(job)
+    agent_report = read_agent_report(report.summary)
+    decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
     return _join_blocks(
         render_report_marker(job, report),
-        _render_quote(texts.summary(), report.summary, length) or texts.no_summary(),
+        _render_quote(texts.decisions(), decisions, length),
+        _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
         _render_code_list(texts.tests_passed(), report.tests, length) or texts.no_tests(),
         texts.only_in_workspace() if report.only_in_workspace else "",

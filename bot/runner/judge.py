@@ -1,7 +1,6 @@
 """Checks, tests and publishes the work in a workspace."""
 
 import time
-from contextlib import AsyncExitStack
 from dataclasses import replace
 
 from bot.errors import Outage
@@ -9,6 +8,7 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.pin_arguments import PassedTests
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
+from bot.runner.branch_lock import PlanBranchLock
 from bot.runner.claim import AttemptClaim
 from bot.runner.delivery import (
     WorkEvidence,
@@ -36,10 +36,17 @@ MAX_JOINT_PUSH_TRIES = 20
 class WorkJudge:
     """Checks, tests and publishes the work of one attempt."""
 
-    def __init__(self, parts: RunnerParts, claim: AttemptClaim, tester: WorkTester) -> None:
+    def __init__(
+        self,
+        parts: RunnerParts,
+        claim: AttemptClaim,
+        tester: WorkTester,
+        branch_lock: PlanBranchLock,
+    ) -> None:
         self._parts = parts
         self._claim = claim
         self._tester = tester
+        self._branch_lock = branch_lock
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
 
@@ -58,30 +65,28 @@ class WorkJudge:
         ``may_merge``, a repair that changed nothing publishes a clean merge of a newer base.
         """
         stage: Stage = "push" if passed_before else "judge"
-        async with AsyncExitStack() as branch_lock:
-            if self._job.joint:
-                self._claim.begin_stage(stage, "waiting")
-                await branch_lock.enter_async_context(
-                    workspace.lock_plan_branch(self._job.joint.branch)
+        self._claim.begin_stage(stage, "testing")
+        await self._branch_lock.acquire(workspace)
+        try:
+            for _ in range(MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES):
+                self._claim.begin_stage(stage, "testing")
+                changes = collected or await workspace.collect_changes()
+                collected = None
+                result = await self._judge_changes(
+                    workspace,
+                    context,
+                    changes,
+                    passed_before=passed_before,
+                    may_merge=may_merge,
                 )
-            try:
-                for _ in range(MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES):
-                    self._claim.begin_stage(stage, "testing")
-                    changes = collected or await workspace.collect_changes()
-                    collected = None
-                    result = await self._judge_changes(
-                        workspace,
-                        context,
-                        changes,
-                        passed_before=passed_before,
-                        may_merge=may_merge,
-                    )
-                    if result:
-                        return result
-            except ContentRefused as refusal:
-                self._claim.is_publishing = False
-                await self._claim.ensure_still_valid()
-                return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
+                if result:
+                    return result
+        except ContentRefused as refusal:
+            self._claim.is_publishing = False
+            await self._claim.ensure_still_valid()
+            return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
+        finally:
+            await self._branch_lock.release()
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
 
     async def _judge_changes(

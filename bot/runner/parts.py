@@ -23,7 +23,7 @@ from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import Instant, IssueRef, RepoName
+from bot.vocabulary import Instant, IssueRef, Language, RepoName
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -130,5 +130,7 @@ class RunnerParts:
             siblings=siblings,
             undone_edits=undone_edits,
             has_changed_dependency="dependency-changed" in job.needs_repair,
+            earlier_decisions=self.get_agent_summary(job).read_report(job.turn).decisions,
+            language=Language(job.language),
         )
         return render_prompt(situation, context)

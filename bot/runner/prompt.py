@@ -17,12 +17,16 @@ from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.runner.prompt_noise import NoiseFilter, remove_footers
 from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
 from bot.system.terminal import substitute_program_name
+from bot.text.agent_reports import NO_CHANGE_PREFIX
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import Language
 
 Entry = TypeVar("Entry")
 
 QUESTION_PREFIX = "QUESTION:"
 """An agent that cannot run ``ecos ask`` begins its summary with this prefix to ask a question."""
 
+_TEXTS = MessageTemplates(__file__)
 _TASK_TEMPLATE = """\
 # Your task: {item}
 
@@ -39,14 +43,16 @@ The current folder is a git worktree of {repository}, on a branch for this issue
 - Nobody reads your output while you work. To reach people, use these commands:
   - `ecos note '{item}' 'TEXT'` leaves a note for whoever works on this or a dependent issue next.
   - `ecos discovered 'TITLE'` files other work that you found.
-  - `ecos ask '{item}' 'QUESTION'` if only a person can decide. Then exit.
+  - `ecos ask '{item}' 'QUESTION'` only if you cannot go on without a person. Then exit.
   - `ecos block '{item}' 'REPO#N'` if that issue must be done first. Then exit.
-- If the work is already done, or is not for an agent, change nothing and give your reason, then exit:
-  `ecos ask '{item}' 'Already done: REASON'` or `ecos ask '{item}' 'Not for an agent: REASON'`.
+- If the work is not for an agent, change nothing, run `ecos ask '{item}' 'Not for an agent: REASON'`, and exit.
 - If you cannot run commands, begin your summary with "{question}", followed by your question or reason.
+- If the issue needs no change, change nothing, and begin your summary with "{no_change}", followed by your evidence.
+
+{decide}
 
 Before you exit, write a short summary for the reviewer, in the language of the issue: what changed and why,
-and your doubts, such as what you assumed, left out or could not test.
+and your doubts, such as what you left out or could not test.
 Cover {scope}, also what earlier attempts did. It is quoted on the pull request.
 Write it to the file `{summary_file}`. If you may not write outside the current folder,
 put it into your final message instead, between a line "{begins}" and a line "{ends}".
@@ -72,6 +78,11 @@ _DEPENDENCY_CHANGED_SECTION = """\
 ## A dependency has changed
 
 A pull request that this one was built on has a new commit. Make the work here fit it.
+"""
+_EARLIER_DECISIONS_SECTION = """\
+## Decisions of earlier attempts
+
+The reviewer gets these too, so do not repeat them. If you change one, report that as a new decision.
 """
 _JOINED_BLOCKERS_REMARK = """\
 An issue that has joined a pull request is finished, and waits only for the merge. Build on its work.
@@ -112,6 +123,9 @@ class AttemptSituation:
     undone_edits: Sequence[str] = ()
     """The files of siblings that earlier attempts changed."""
     has_changed_dependency: bool = False
+    earlier_decisions: Sequence[str] = ()
+    language: Language = Language.ENGLISH
+    """The language of the issue's repository."""
 
 
 def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
@@ -127,6 +141,8 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         scope="this repair" if situation.turn else "the whole change",
         summary_file=situation.summary_file,
         question=QUESTION_PREFIX,
+        no_change=NO_CHANGE_PREFIX,
+        decide=_TEXTS[situation.language].prompt_to_decide(),
         begins=SUMMARY_START_MARKER,
         ends=SUMMARY_END_MARKER,
     )
@@ -155,6 +171,9 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.conflicts:
         yield _CONFLICTS_SECTION
         yield _format_block_quote("\n".join(situation.conflicts))
+    if situation.earlier_decisions:
+        yield _EARLIER_DECISIONS_SECTION
+        yield _format_block_quote("\n".join(situation.earlier_decisions))
     if situation.earlier:
         yield f"## The last attempt\n\nIts work is still here. It failed: {situation.earlier}.\n"
     if situation.output:

@@ -4,10 +4,63 @@ The marks are plain words, so that an agent needs no tool for them. Models trans
 """
 
 import re
+from typing import NamedTuple
+
+NO_CHANGE_PREFIX = "Already done:"
+DECISION_PREFIX = "DECISION:"
 
 _NO_CHANGE_MARK = re.compile(
     r"[#*_`\s]*(?:already done|d[ée]j[àa] fait)[*_`\s]*:[\W_]*[^\W_]", re.IGNORECASE
 )
+_DECISION_LINE = re.compile(
+    r"[-+#*_`\s]*(?:[0-9]+[.)][*_`\s]+)?d[ée]cision(?: [0-9]+)?[*_`\s]*:(?:[*_`]+(?!\S))?(?P<words>.*)",
+    re.IGNORECASE,
+)
+
+
+class AgentReport(NamedTuple):
+    """An agent's summary, split into the decisions that it took in a person's place and the rest."""
+
+    decisions: tuple[str, ...]
+    summary: str
+
+    def to_text(self) -> str:
+        """Return a text that :func:`read_agent_report` reads. The decisions come first, so that a cut spares them."""
+        lines = "\n".join(f"{DECISION_PREFIX} {decision}" for decision in self.decisions)
+        return f"{lines}\n\n{self.summary}".strip()
+
+
+def read_agent_report(text: str) -> AgentReport:
+    """Split ``text`` at its lines that begin with "DECISION:". Lines that are indented further continue one."""
+    decisions: list[str] = []
+    other_lines = []
+    decision_indent = None
+    is_in_code = False
+    for line in text.splitlines():
+        words = line.strip()
+        indent = len(line) - len(line.lstrip())
+        is_in_code ^= words.startswith(("```", "~~~"))
+        match = None if is_in_code else _DECISION_LINE.match(line)
+        if match and match["words"].strip():
+            decisions.append(match["words"].strip())
+            decision_indent = indent
+        elif words and decision_indent is not None and indent > decision_indent:
+            decisions[-1] += f" {words}"
+        else:
+            other_lines.append(line)
+            decision_indent = None
+    summary = "\n".join(other_lines).strip() if decisions else text
+    return AgentReport(tuple(dict.fromkeys(decisions)), summary)
+
+
+def find_no_change_report(summary: str) -> str:
+    """Return ``summary`` from the line that says that no change is needed, or nothing if it has none."""
+    lines = [line for line in summary.splitlines() if line.strip()]
+    for number in range(len(lines)):
+        # The reason may be on the next line.
+        if says_no_change_is_needed("\n".join(lines[number : number + 2])):
+            return "\n".join(lines[number:])
+    return ""
 
 
 def says_no_change_is_needed(text: str) -> bool:

@@ -281,3 +281,22 @@ def test_renamed_file_without_a_patch_is_reported_as_binary():
         filename="b.so", status="renamed", additions=0, deletions=0, previous_filename="a.so"
     )
     assert describe_files([moved])[0]["omitted"] == "binary"
+
+
+def test_review_lists_decisions_as_the_agents_escaped_words(capsys):
+    harness = RunHarness()
+    job = harness.job()
+    harness.act(harness.build_open_pull_act(job))
+    deliver(harness, job, f"Rounded.\nDECISION: Cents \u202e\x1b[2J{MARKUP}")
+    anna = Visitor(harness, "anna")
+
+    review = anna.json(path_of(harness))
+    show_review(review)
+
+    printed = capsys.readouterr().out
+    shown = anna.html(path_of(harness))
+    assert f"{harness.issue} > Cents" in printed
+    assert "Decisions to review" in shown
+    assert shown.count("Cents") == 1
+    assert MARKUP not in shown
+    assert not {"\u202e", "\x1b"} & set(printed + shown)

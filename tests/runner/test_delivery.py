@@ -15,7 +15,6 @@ from bot.lab.runs.scripts import Step
 from bot.runner.delivery import (
     WorkEvidence,
     build_commit_message,
-    clear_agent_summary,
     open_or_update_pull,
 )
 from bot.runner.folder import Folder
@@ -73,7 +72,7 @@ class Scene:
         return GitHubAnswer(200, body=texts[0] if call.path.endswith("/2") else texts)
 
     def write_summary(self, job: RunnerJob, text: str) -> None:
-        clear_agent_summary(self.parts, job)
+        self.parts.get_agent_summary(job).begin_turn(job.turn)
         file = self.parts.get_agent_summary(job).file
         assert str(file) in self.parts.build_prompt(job, {})
         file.parent.mkdir(exist_ok=True)

@@ -143,6 +143,76 @@ async def test_conflict_on_the_plan_branch_goes_back_to_the_agent_and_uses_no_at
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
 
+def write_summary(text):
+    """Return a shell command that reports ``text`` in the agent's final message."""
+    return f'echo BEGIN SUMMARY; echo "{text}"; echo END SUMMARY'
+
+
+@pytest.mark.parametrize(("count", "slots"), [(3, 3), pytest.param(7, 3, marks=pytest.mark.long)])
+async def test_shared_changelog_costs_at_most_two_starts_for_each_issue(machine, count, slots):
+    lab = machine.lab
+    issues = [lab.open("api", f"Part {number}") for number in range(count)]
+    await plan_together(machine, *issues)
+    starts, markers = lab.folder / "starts", lab.folder / "markers"
+    agent = f"""
+        echo $ECOS_ITEM >> {starts}
+        until test $(wc -l < {starts}) -ge {slots}; do sleep 0.05; done
+        if grep -q '## Conflicts'; then
+            grep -c '^<<<' changes.txt >> {markers}; sleep 1; sed -i '/^[<=>|]/d' changes.txt
+        else
+            echo $ECOS_ITEM >> changes.txt; {write_summary("DECISION: Told @anna last.")}
+        fi"""
+
+    await machine.run_once(agent, slots=slots, attempts=1)
+
+    assert max(map(starts.read_text().split().count, issues)) == 2
+    assert set(markers.read_text().split()) == {"1"}
+    assert sorted(read_file(lab, issues[0], "changes.txt").split()) == issues
+    assert get_pull(lab, issues[0]).body.count("> - Told ＠anna last.") == count
+
+
+@pytest.mark.long
+async def test_stop_ends_both_the_wait_for_a_conflict_and_the_hold_on_the_branch(machine):
+    lab = machine.lab
+    await plan_together(machine, *(lab.open("api", f"Part {number}") for number in range(3)))
+    agent = """echo $ECOS_ITEM > same.txt; echo '{"type": "result", "total_cost_usd": 0.1}'"""
+    releases = [await start_held(machine, agent, slot) for slot in (1, 2, 3)]
+    for release in releases:
+        await release()
+    resolver = await machine.claim_issue("sleep 600")
+    resolving = asyncio.create_task(finish(machine, resolver))
+    await lab.until(lambda: resolver.claim.activity == "working")
+    waiter = await machine.claim_issue("sleep 600", slot=2)
+    waiting = asyncio.create_task(finish(machine, waiter))
+    await lab.until(lambda: waiter.claim.activity == "waiting")
+
+    for attempt, task in ((waiter, waiting), (resolver, resolving)):
+        attempt.claim.stop(AgentAttemptEnding.STOPPED, "a person stopped it")
+        assert (await task).ending is AgentAttemptEnding.STOPPED
+
+    assert waiter.claim.seconds_used == 0
+    endings = await machine.run_once("sed -i '/^[<=>|]/d' same.txt")
+    assert endings == [AgentAttemptEnding.PULL_REQUEST] * 2
+
+
+@pytest.mark.parametrize(
+    ("then", "endings"),
+    [
+        ("true", ["asked", "pull-request"]),
+        pytest.param(OWN_FILE, ["pull-request"] * 2, marks=pytest.mark.long),
+        pytest.param("exit 1", ["agent-failed"], marks=pytest.mark.long),
+    ],
+)
+async def test_already_done_counts_only_from_an_agent_that_finished_without_changes(
+    machine, then, endings
+):
+    first = machine.lab.open("api", "Add a table")
+    await plan_together(machine, first, machine.lab.open("api", "Use it", f"Depends-On: {first}"))
+    report = write_summary("Already done: the schema has it.")
+    agent = f"if test $ECOS_ITEM = '{first}'; then {report}; {then}; else {OWN_FILE}; fi"
+    assert await machine.run_once(agent, attempts=1) == endings
+
+
 async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(
     machine, monkeypatch
 ):

@@ -12,6 +12,10 @@ def show_review(review: Json) -> None:
     """Print the review of a plan that ``describe_review`` built: each pull request, and the work that is missing."""
     for pull in review["pull_requests"]:
         print_safe_text("\n".join(("", *_describe_pull(pull))))
+    if review["decisions"]:
+        print_safe_text("\nDecisions to review, in the agents' own words:")
+    for decision in review["decisions"]:
+        print_safe_text(f"  {decision['item']['name']} > {decision['agent_decision']}")
     if review["unchanged"]:
         print_safe_text("\nNo change needed, say the agents. Confirm each before you merge:")
     for issue in review["unchanged"]:

@@ -37,6 +37,8 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     review = deepcopy(
         await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "review")
     )
+    for row in review["decisions"]:
+        row["agent_decision"] = reveal_hidden_characters(row["agent_decision"])
     for row in review["unchanged"]:
         row["agent_reason"] = reveal_hidden_characters(row["agent_reason"])
         row["question"] = await describe_open_question(viewer, _find_row_item(row, viewer))

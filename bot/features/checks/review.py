@@ -32,6 +32,7 @@ from bot.state.feature_tables.repairs import (
     name_pull_maker,
 )
 from bot.state.model import State
+from bot.text.agent_reports import read_agent_report
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language, TextId
 from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
@@ -64,6 +65,13 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
         "done": compute_progress(plan, work).done,
         "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
+        "decisions": [
+            {"item": issue["item"], "commit": delivery["commit"], "agent_decision": decision}
+            for pull in pulls
+            for issue in pull["issues"]
+            for delivery in issue["deliveries"]
+            for decision in delivery["agent_decisions"]
+        ],
         "unchanged": [
             {
                 "item": audience.describe_as_json(issue),
@@ -246,9 +254,11 @@ def _describe_issue(issue: IssueId, pull: IssueId, audience: Audience) -> Json:
 
 
 def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
+    report = read_agent_report(_read_text(delivery.summary, audience))
     return {
         "commit": delivery.commit,
-        "agent_summary": _read_text(delivery.summary, audience),
+        "agent_summary": report.summary,
+        "agent_decisions": list(report.decisions),
         "tests_passed": _read_text(delivery.tests, audience).splitlines(),
         "tested": _describe_test_result(
             find_commit_result(delivery.pull, delivery.commit, audience.state), audience

@@ -24,6 +24,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
+from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     JointRunMember,
@@ -43,7 +44,8 @@ from bot.work.joint import (
     list_unmerged_prerequisites,
     map_issues_to_joint_plans,
 )
-from bot.work.status import WorkModel
+from bot.work.status import WorkModel, build_work_for_readers
+from bot.work.status_inputs import find_items_to_read_for_status
 
 
 class Wait(StrEnum):
@@ -217,17 +219,30 @@ def decide_member_end(
         if member.needs_retest:
             yield build_retest_request(pull, str(call.token), state, now)
     if is_joining or call.delivery:
-        yield from _request_tests_of_dependents(member.plan, pull, call, state, now)
+        yield from _request_tests_of_dependents(issue, pull, call, state, now)
 
 
 def _request_tests_of_dependents(
-    plan: IssueId, pushed_pull: IssueId, call: EndCalled, state: State, now: Instant
+    pushed_issue: IssueId, pushed_pull: IssueId, call: EndCalled, state: State, now: Instant
 ) -> Iterator[Fact]:
     """Yield the facts that ask for new tests of all work that builds on ``pushed_pull``, directly or indirectly."""
+    plan = JOINT_RUN_MEMBERS.of(state)[pushed_issue].plan
     graph = map_needed_repositories(plan, state)
+    # No pull request may come to need one that needs it.
+    own_repos = {pushed_pull.repo, *find_reachable(pushed_pull.repo, graph.__getitem__)}
+    went_ahead = [
+        issue
+        for issue in _list_members_that_went_ahead(pushed_issue, plan, state)
+        if issue.repo not in own_repos
+    ]
+    for issue in went_ahead:
+        graph[issue.repo].add(pushed_pull.repo)
     pulls = set[IssueId]()
     for issue, member in list_run_members(plan, state).items():
         updated_member = _replace_closed_dependencies(member, pushed_pull, state)
+        if issue in went_ahead:
+            needs = tuple(sorted({*updated_member.needs, pushed_pull}))
+            updated_member = replace(updated_member, needs=needs)
         is_dependent = pushed_pull.repo in find_reachable(issue.repo, graph.__getitem__)
         if is_dependent and member.pull is None:
             updated_member = replace(updated_member, needs_retest=True)
@@ -237,6 +252,19 @@ def _request_tests_of_dependents(
             yield MemberChanged(issue, updated_member)
     for pull in sorted(pulls):
         yield build_retest_request(pull, str(call.token), state, now)
+
+
+def _was_said_to_need_no_change(issue: IssueId, state: State) -> bool:
+    return any(question.unchanged_in for question in QUESTIONS.of(state).get(issue, ()))
+
+
+def _list_members_that_went_ahead(issue: IssueId, plan: IssueId, state: State) -> list[IssueId]:
+    """List the members that depend on ``issue``, if they could begin while it was said to need no change."""
+    if not _was_said_to_need_no_change(issue, state):
+        return []
+    work = build_work_for_readers(state, None)
+    members = list_run_members(plan, state)
+    return [member for member in members if issue in list_unmerged_prerequisites(member, work)]
 
 
 def _replace_closed_dependencies(
@@ -276,4 +304,8 @@ def list_joint_run_items(plan: IssueId, state: State) -> set[IssueId]:
     """Return the issues and pull requests that a decision about the joint run of ``plan`` must read."""
     members = list_run_members(plan, state)
     pulls = {pull for member in members.values() for pull in (member.pull, *member.needs) if pull}
-    return {plan, *members, *pulls}
+    items = {plan, *members, *pulls}
+    if any(_was_said_to_need_no_change(issue, state) for issue in members):
+        for issue in members:
+            items.update(find_items_to_read_for_status(issue, state))
+    return items

@@ -7,6 +7,7 @@ from pathlib import Path
 from bot.config.plain_text import decode_leniently
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import make_private_folder
+from bot.text.agent_reports import AgentReport, read_agent_report
 
 _MAX_SUMMARY_BYTES = 200_000
 
@@ -22,10 +23,17 @@ class SummaryStore:
         """The file into which the agent is asked to write its summary."""
         self._message_file = folder / "final-message"
         self._turn_file = folder / "summary-turn"
+        self._decisions_file = folder / "earlier-decisions"
 
-    def begin_turn(self, turn: int) -> None:
-        """Delete the last summary, and record the number of the turn that the next summary will describe."""
+    def begin_turn(self, turn: int, *, continues_work: bool = False) -> None:
+        """Delete the last summary, and record the number of the turn that the next summary will describe.
+
+        If the next agent ``continues_work`` of earlier ones, their decisions are kept, since they are in that work.
+        """
         make_private_folder(self._turn_file.parent)
+        decisions = self.read_report(turn).decisions if continues_work else ()
+        remove_file(self._decisions_file)  # The agent may have put a link there.
+        self._decisions_file.write_bytes(AgentReport(decisions, "").to_text().encode())
         remove_file(self._message_file)
         self._turn_file.write_text(str(turn), "ascii")
         with suppress(OSError):  # the agent made a folder there, or a container owns it
@@ -40,6 +48,14 @@ class SummaryStore:
         if _read_file(self._turn_file) != str(turn):
             return ""
         return _read_file(self.file) or _read_file(self._message_file)
+
+    def read_report(self, turn: int) -> AgentReport:
+        """Return the summary of ``turn`` with the decisions of all agents that did its work."""
+        if _read_file(self._turn_file) != str(turn):
+            return AgentReport((), "")
+        return read_agent_report(
+            f"{_read_file(self._decisions_file)}\n\n{self.read_text(turn)}".strip()
+        )
 
 
 def _read_file(path: Path) -> str:

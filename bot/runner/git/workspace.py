@@ -147,6 +147,11 @@ class Workspace:
         return self._record.commit
 
     @property
+    def has_unpublished_commit(self) -> bool:
+        """Whether :attr:`commit` has work of earlier attempts that was not pushed."""
+        return self._record.commit != self._record.start
+
+    @property
     def commit_to_set_up(self) -> str:
         """The commit whose files the set-up gets.
 
@@ -537,13 +542,19 @@ class Workspace:
         """
         if self._joint_branch != self._record.joint_branch:
             await check_not_rejected(self._pulls, self.ref, self._record.joint_branch)
-        await self._rebase_if_outdated(git, await self._sync_tree_and_record(git), refs)
+        tree = await self._sync_tree_and_record(git)
+        finished_record = replace(self._record, set_up=False)
+        await self._rebase_if_outdated(git, tree, refs)
         self._save_record(busy=False)
         if not self._record.conflicts:
             return
         files = sanitize_message(", ".join(self._record.conflicts))
         problem = f"new commits on {self.branch} conflict in {files}"
         if self._joint_branch:
+            # More may join before its agent's turn. Undo the rebase, so that the agent gets one set of markers.
+            self._save_record(busy=True)
+            await tree.check_out(finished_record.commit, clean=False)
+            await self._store_commit_and_record(git, finished_record)
             raise PlanBranchConflict(f"{problem}, which its agent will resolve")
         raise ForeignCommitsConflict(f"{problem}. The work is kept in {self.path}")
 

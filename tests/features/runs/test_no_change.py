@@ -140,3 +140,14 @@ def test_review_quotes_the_reason_and_lets_only_a_person_with_rights_confirm(cap
 
     harness.settle()
     assert harness.standing(harness.issue) == "done"
+
+
+def test_pull_request_that_went_ahead_is_tested_again_once_the_issue_has_a_commit_after_all():
+    harness, dependent_pull = run_past_unchanged_issue()
+    harness.ask(Answer(harness.issue, "It must round half to even."))
+
+    pull = harness.join(harness.job())
+    harness.settle()
+
+    assert list_needed_pulls(harness.id(dependent_pull), harness.state) == [harness.id(pull)]
+    assert harness.job().needs_repair == ("dependency-changed",)
