@@ -1,7 +1,10 @@
 """In a joint run, the work on each issue is added to the plan's shared branch. The tests use a bot and real git."""
 
 import asyncio
+import json
+import sys
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -26,6 +29,7 @@ from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueRef, RepoName
+from tests.end_to_end.process import ecos
 from tests.runner.git.origin import REPO, FakeGitOrigin, publish_workspace, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
@@ -211,6 +215,26 @@ async def test_already_done_counts_only_from_an_agent_that_finished_without_chan
     report = write_summary("Already done: the schema has it.")
     agent = f"if test $ECOS_ITEM = '{first}'; then {report}; {then}; else {OWN_FILE}; fi"
     assert await machine.run_once(agent, attempts=1) == endings
+
+
+@pytest.mark.long
+async def test_reports_of_an_acp_agent_are_answered_and_reviewed_on_the_terminal(machine):
+    lab = machine.lab
+    first, second = await plan_two_issues(machine)
+    machine.configure(output="acp")
+    agent = f"exec {sys.executable} {Path(__file__).parent / 'agents/acp_agent.py'} decides"
+    assert await machine.run_once(agent) == ["asked"] * 2
+
+    for arguments in ((first, "--confirm"), (second, "with", "an", "index")):
+        code, _, error = await ecos(lab.environment(), "answer", *arguments)
+        assert code == 0, error
+
+    assert await machine.run_once(agent) == ["pull-request"]
+    assert lab.issue(first).reason == "completed"
+    assert "answered on the terminal:\n\n> with an index" in "".join(lab.comments(second))
+    _, printed, _ = await ecos(lab.environment(), "plan", "shop/api#3", "--json")
+    [decision] = json.loads(printed)["review"]["decisions"]
+    assert decision["agent_decision"] == "The index is unique."
 
 
 async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(

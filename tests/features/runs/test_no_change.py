@@ -151,3 +151,21 @@ def test_pull_request_that_went_ahead_is_tested_again_once_the_issue_has_a_commi
 
     assert list_needed_pulls(harness.id(dependent_pull), harness.state) == [harness.id(pull)]
     assert harness.job().needs_repair == ("dependency-changed",)
+
+
+@pytest.mark.long
+def test_waiver_frees_two_pull_requests_that_a_late_commit_makes_wait_for_each_other():
+    harness = JointHarness()
+    unchanged = harness.add(WEB, harness.issue)
+    harness.add(API, unchanged)
+    first_pull = harness.join(harness.job())
+    ask_in_next_job(harness)
+    harness.join(harness.job())
+    harness.ask(Answer(unchanged, "It must round half to even."))
+    harness.join(harness.job())
+    harness.settle()
+    assert not harness.ask(ListMerge(harness.plan)).pulls
+
+    harness.says("anna", first_pull, "/ecos waive")
+
+    assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2

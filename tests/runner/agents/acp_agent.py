@@ -1,6 +1,6 @@
 """A scripted coding agent built on the SDK of the Agent Client Protocol (ACP).
 
-Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies``.
+Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies|decides``.
 """
 
 import asyncio
@@ -13,7 +13,7 @@ import acp
 from acp import schema
 
 SCENARIO = sys.argv[-1]
-"""How the agent behaves: ``works``, ``hangs``, ``stops``, ``signed-out``, ``quota`` or ``dies``."""
+"""How the agent behaves: ``works``, ``hangs``, ``stops``, ``signed-out``, ``quota``, ``dies`` or ``decides``."""
 
 
 class ScriptedAcpAgent:
@@ -42,6 +42,8 @@ class ScriptedAcpAgent:
             os._exit(3)
         if SCENARIO == "quota":
             raise acp.RequestError.internal_error({"details": "Quota exceeded"})
+        if SCENARIO == "decides":
+            return await self._decide(prompt[0].text)
         for words in ("I wri", "te a file."):
             chunk = schema.AgentMessageChunk(content=schema.TextContentBlock(text=words))
             await self._client.session_update("s", chunk)
@@ -65,6 +67,16 @@ class ScriptedAcpAgent:
         )
         if getattr(answer.outcome, "option_id", None) == "allow_once":
             (self._folder / "prompt.txt").write_text(prompt[0].text, "utf-8")
+        return schema.PromptResponse(stop_reason="end_turn")
+
+    async def _decide(self, prompt: str) -> schema.PromptResponse:
+        """Say in the final message that no change is needed, or report a decision once a person insists."""
+        words = "I looked.\n\nAlready done: the schema has it."
+        if "with an index" in prompt:
+            (self._folder / "index.sql").write_text("index", "utf-8")
+            words = "Added it.\n\n- **DECISION:** The index is unique."
+        chunk = schema.AgentMessageChunk(content=schema.TextContentBlock(text=words))
+        await self._client.session_update("s", chunk)
         return schema.PromptResponse(stop_reason="end_turn")
 
     async def cancel(self, **_: Any) -> None:

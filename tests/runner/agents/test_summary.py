@@ -9,6 +9,7 @@ from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, OutputR
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.agents.supervise import ProgramProgress, run_agent
 from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.vocabulary import Language
 from tests.runner.agents.jobs import build_agent_job, build_python_command
 
 
@@ -97,3 +98,22 @@ def test_summary_file_that_is_a_symlink_is_not_read(summary: SummaryStore, tmp_p
     summary.file.symlink_to(tmp_path / "private")
 
     assert summary.read_text(0) == "Bye."
+
+
+@pytest.mark.parametrize(
+    ("language", "words"), [("en", "sensible default"), ("fr", "option raisonnable")]
+)
+def test_prompt_asks_for_a_default_in_the_language_of_the_repository(language, words):
+    assert words in render_prompt(AttemptSituation("acme/api#1", language=Language(language)), {})
+
+
+@pytest.mark.parametrize(
+    ("turn", "continues_work", "kept"), [(0, True, ("Cents.",)), (0, False, ()), (1, True, ())]
+)
+def test_decisions_stay_only_with_the_work_that_has_them(tmp_path, turn, continues_work, kept):
+    store = SummaryStore(tmp_path / "issue")
+    store.begin_turn(0)
+    store.save_message("Rounded.\nDECISION: Cents.")
+    store.begin_turn(turn, continues_work=continues_work)
+    store.save_message("Resolved.")
+    assert store.read_report(turn) == (kept, "Resolved.")
