@@ -221,7 +221,7 @@ async def test_already_done_counts_only_from_an_agent_that_finished_without_chan
 async def test_reports_of_an_acp_agent_are_answered_and_reviewed_on_the_terminal(machine):
     lab = machine.lab
     first, second = await plan_two_issues(machine)
-    machine.configure(output="acp")
+    machine.configure(acp=True)
     agent = f"exec {sys.executable} {Path(__file__).parent / 'agents/acp_agent.py'} decides"
     assert await machine.run_once(agent) == ["asked"] * 2
 
