@@ -40,6 +40,7 @@ from bot.features.claims.teams.staffing import StaffingService
 from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
+from bot.features.preflight.tools.service import PreflightService
 from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.route import SessionEndpoint
 from bot.features.sessions.tools.service import SessionTools
@@ -352,12 +353,14 @@ class Bot:
             calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
+        self.preflight = PreflightService(self.runs)
         self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = [
             calls,
             self.claims,
             self.runs,
+            self.preflight,
             self.staffing,
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),

@@ -153,6 +153,7 @@ async def _start_dashboard(
         bot.runs.reports,
         settings.policy_file if bot.group is None else None,
         member=bot.member,
+        preflight=bot.preflight,
     )
     serving = service.serve_dashboard(
         settings, parts, bot.meters.count_refused_connection, bot.supervisor, adapters.dashboard

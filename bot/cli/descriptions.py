@@ -44,6 +44,9 @@ DESCRIPTIONS = {
 
         If the draft is a split, ecos files its issues. Any other draft is written into the description of its
         issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open.
+
+        For a split, it first shows the agent, its limits and test commands, and what would stop the work or the
+        merge. On a terminal, it also tests the default branches, and asks whether the issues run together.
     """,
     "reject": """
         Discard a draft, which is a proposal of ecos that waits for a person.

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
+from bot.features.preflight.tools.service import PreflightService
 from bot.features.runs.service.reports import ReportStore
 from bot.features.sessions.yjs.service import SessionService
 from bot.log.history import HistoryReader
@@ -56,6 +57,7 @@ class BotParts:
     """The policy file whose changes the bot follows."""
     member: LaggingMember | None = None
     """The member of a Raft or etcd group, which answers on a shared socket only once it has copied the log."""
+    preflight: PreflightService | None = None
     _shared_objects: dict[object, object] = field(default_factory=dict)
 
     @property

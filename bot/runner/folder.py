@@ -68,6 +68,7 @@ class ProfileSource:
 
     file: str = ""
     """The file that ``--profiles`` named. It is empty for the user's usual file."""
+    has_wrapper: bool = False
 
     @property
     def path(self) -> Path | None:
@@ -187,9 +188,9 @@ class Folder:
             return None
         return name if re.fullmatch("[0-9a-f]{8}", name) else None
 
-    def record_profile_source(self, profile: str, file: Path | None) -> None:
+    def record_profile_source(self, profile: str, file: Path | None, *, has_wrapper: bool) -> None:
         """Record where the runner has read ``profile``, for the commands that do its work without an agent."""
-        source = ProfileSource(str(file.absolute()) if file else "")
+        source = ProfileSource(str(file.absolute()) if file else "", has_wrapper)
         (self.root / "runners" / f"{profile}.source").write_bytes(msgspec.json.encode(source))
 
     def read_profile_source(self, profile: str) -> ProfileSource | None:

@@ -73,6 +73,8 @@ def test_only_the_operator_may_choose_run_together_when_approving_a_split():
 
     ritas_page = rita.html(site.page())
     assert 'name="together"' not in ritas_page
+    assert "No agent is running" in page
+    assert rita.json(site.page())["preflight"] is None
     assert (
         rita.post(APPROVE, **parse_form_fields(ritas_page, APPROVE), together="yes").status_code
         == 403

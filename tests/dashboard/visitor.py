@@ -34,6 +34,7 @@ def build_dashboard_parts(harness: AgentHarness) -> BotParts:
         harness.sessions,
         "https://github.com",
         reports=harness.reports,
+        preflight=harness.preflight,
     )
 
 

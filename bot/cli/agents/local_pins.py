@@ -7,9 +7,9 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import Misconfigured, Outage
 from bot.features.runs.pin_arguments import PinJob
-from bot.runner.agents.profiles import load_profile
 from bot.runner.parts import RunnerEvent
 from bot.runner.pins.watcher import PinWatcher
+from bot.runner.profile_changes import load_recorded_profile
 
 
 class LocalPinJobs:
@@ -38,10 +38,9 @@ class LocalPinJobs:
 
     async def _try_job(self, job: PinJob) -> None:
         folder = locate_runner_folder(self._environment, None)
-        # A profile of that name from another file may lack the user's wrapper.
-        if (source := folder.read_profile_source(job.profile)) is None:
+        profile = load_recorded_profile(job.profile, folder, self._environment)
+        if profile is None:
             return
-        profile = load_profile(job.profile, source.path, self._environment)
         async with open_runner_parts(self._environment, profile, folder.create()) as parts:
             await self._watcher.try_job(replace(parts, report=self._report), job)
 

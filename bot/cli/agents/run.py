@@ -224,7 +224,9 @@ async def _run_agents(
         with ExitStack() as stack:
             try:
                 name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
-                parts.folder.record_profile_source(profile.name, options.profiles)
+                parts.folder.record_profile_source(
+                    profile.name, options.profiles, has_wrapper=profile.has_wrapper
+                )
                 needs_warning = not profile.has_wrapper and parts.folder.record_wrapper_warning(
                     profile.name
                 )

@@ -1,4 +1,4 @@
-"""The command ``ecos doctor``, which prints one line for each problem and how to fix it. It only reads."""
+"""The command ``ecos doctor``, which prints one line for each problem and how to fix it. It changes nothing."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -24,6 +24,7 @@ from bot.cli.checkup.group import check_first_start, check_group
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_policy, check_privacy
+from bot.cli.checkup.preflight import check_agent_work
 from bot.cli.checkup.profiles import check_pauses, check_profiles
 from bot.cli.checkup.reach import check_reach
 from bot.cli.checkup.registration import AskViaBot, RegisteredApp, fetch_registered_app
@@ -75,13 +76,16 @@ STALLED_AFTER_MS = Duration(15 * 60_000)
     help="Also check this member's file. A PBFT replica needs it before its first start.",
 )
 @click.option("--all", "everything", is_flag=True, help="Also show each check that passed.")
+@click.option("--quick", is_flag=True, help="Do not run the tests of the default branches.")
 @json_option()
 @click.pass_obj
-def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> int:
+def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick: bool) -> int:
     """Check the settings, the ledger, the disk, the running bot, the App on GitHub, ecosystem.yml and the model.
 
     Each problem gets a line that begins with `wrong` or `warn`, and says how to fix it. Lines with `skip` name what
     could not be checked, and `ok` counts the checks that passed. The exit code is 1 if anything is wrong.
+
+    Where work awaits agents, it makes the checks of `ecos approve`, which run your tests on the default branch.
 
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """
@@ -98,7 +102,8 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
         if isinstance(member_file, PbftFile)
         else find_pbft_member_name(environment)
     )
-    findings = list(_run_checks(environment, settings_fault, member))
+    # Bot and runner often share a token, and so its findings.
+    findings = [*dict.fromkeys(_run_checks(environment, settings_fault, member, quick=quick))]
     if isinstance(member_file, PbftFile) and not find_pbft_member_name(
         environment
     ):  # it has never run here
@@ -138,7 +143,11 @@ def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> 
 
 
 def _run_checks(
-    environment: Mapping[str, str], settings_fault: DoctorFinding | None, member: str | None
+    environment: Mapping[str, str],
+    settings_fault: DoctorFinding | None,
+    member: str | None,
+    *,
+    quick: bool,
 ) -> Iterator[DoctorFinding]:
     """Run all checks that suit this installation, and yield their findings.
 
@@ -213,6 +222,8 @@ def _run_checks(
         yield from check_pauses(state, wall_clock())
     if not settings_fault:
         yield from check_crews(environment, state, wall_clock())
+    if can_ask_github and report.get("running") and not settings_fault:
+        yield from check_agent_work(environment, test_bases=not quick)
 
 
 def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorFinding]:

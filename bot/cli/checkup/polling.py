@@ -16,6 +16,7 @@ from bot.cli.checkup.finding import (
     report_warning,
     report_wrong,
 )
+from bot.cli.checkup.preflight import report_preflight_finding
 from bot.cli.checkup.registration import (
     AskViaBot,
     check_clock_skew,
@@ -35,6 +36,7 @@ from bot.config.variables import (
 )
 from bot.errors import Misconfigured, Outage
 from bot.features.polling.worker import POLLING_PROGRESS_KEY
+from bot.features.preflight.rights import find_missing_scopes
 from bot.github.port import TOKEN_REFUSED_PHRASE
 from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY_HEADER, USER_PATH
 from bot.orchestrator.runtime.recovery import recover_state
@@ -42,7 +44,7 @@ from bot.state.model import State
 
 FINE_GRAINED_PERMISSIONS = (
     "write access to Issues, Pull requests and Commit statuses, and read access to Contents and Actions. "
-    "For agents, it needs write access to Contents too"
+    "For agents, it needs write access to Contents too, and to Workflows once one of those changes"
 )
 """The permissions that a fine-grained token needs, worded for a message."""
 
@@ -137,7 +139,7 @@ def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
         else ""
     )
     yield report_ok("GitHub", f"it accepts the token{expiry_note}")
-    yield _check_token_scopes(answer["headers"].get(SCOPES_HEADER))
+    yield from _check_token_scopes(answer["headers"].get(SCOPES_HEADER))
     yield check_clock_skew(answer, answer["at"], signs=False)
     yield check_rate_limit("rate limit", ask(RATE_LIMIT_PATH, None))
     reached = {repository.installation for repository in state.repositories.values()}
@@ -149,20 +151,15 @@ def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
             yield report_warning(f"owner {account.login}", message)
 
 
-def _check_token_scopes(scopes: str | None) -> DoctorFinding:
+def _check_token_scopes(scopes: str | None) -> Iterator[DoctorFinding]:
     if scopes is None:
-        return report_skipped(
+        yield report_skipped(
             "token", f"GitHub does not say what it may do. It needs {FINE_GRAINED_PERMISSIONS}"
         )
-    granted = scopes.replace(",", " ").split()
-    if "repo" in granted:
-        return report_ok("token", "it has the scope `repo`")
-    advice = "add it to the token, or run `gh auth refresh --scopes repo`"
-    if "public_repo" in granted:
-        return report_warning(
-            "token", f"without the scope `repo`, private repositories are left out: {advice}"
-        )
-    return report_wrong("token", f"without the scope `repo`, ecos cannot write: {advice}")
+    elif missing := find_missing_scopes(scopes):
+        yield from map(report_preflight_finding, missing)
+    else:
+        yield report_ok("token", "it has the scope `repo`, and `workflow` too")
 
 
 def check_token_available(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:

@@ -7,6 +7,7 @@ the bot.
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 import click
@@ -112,6 +113,11 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         context_settings={"ignore_unknown_options": True},
     )
     command.usage = USAGES.get(spec.name) or _format_usage(spec)
+    if spec.name == "approve":
+        from bot.cli.plans import approval  # noqa: PLC0415 no other command needs it
+
+        command.callback = pass_environment(partial(approval.approve_draft, run))
+        command.params.append(approval.TOGETHER_OPTION)
     return json_option()(_accept_files(command, run) if spec.name == "split" else command)
 
 

@@ -8,7 +8,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace
 from bot.config.variables import NO_AGENT
 from bot.errors import Misconfigured
-from bot.features.claims.barriers import find_policy_barrier
+from bot.features.claims.barriers import list_agent_issues
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
@@ -18,8 +18,7 @@ from bot.runner.agents.profiles import (
 )
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
-from bot.vocabulary import IssueId, RepoName
-from bot.work.manual_steps import is_manual_step
+from bot.vocabulary import RepoName
 from bot.work.status import is_open_issue_in_served_repo
 
 MAX_LISTED_ISSUES = 10
@@ -65,20 +64,9 @@ def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
     return name
 
 
-def list_agent_issues(ledger: LedgerView) -> list[IssueId]:
-    """Return the open issues that the policy lets an agent take once they are ready."""
-    state = ledger.state
-    issues = (item for item in state.items if is_open_issue_in_served_repo(item, state))
-    return sorted(
-        item
-        for item in issues
-        if find_policy_barrier(item, state) is None and not is_manual_step(item, state)
-    )
-
-
 def describe_agent_issues(ledger: LedgerView) -> Iterator[str]:
     """Yield lines that tell the user which issues an agent would start."""
-    issues = list_agent_issues(ledger)
+    issues = list_agent_issues(ledger.state)
     audience = ledger.build_audience()
     label = ledger.state.policy.agent_rules.label
     eligible = f"issues with the label {label}" if label else "all issues"
@@ -100,7 +88,7 @@ def list_likely_agent_repositories(ledger: LedgerView) -> list[RepoName]:
     """
     state = ledger.state
     newest_first = sorted(state.items, key=lambda item: -state.items[item].updated_at)
-    issues = (*list_agent_issues(ledger), *newest_first)
+    issues = (*list_agent_issues(ledger.state), *newest_first)
     return [
         *dict.fromkeys(
             state.repositories[item.repo].snapshot.name

@@ -5,6 +5,7 @@ Ctrl-C stops the runner first, since the runner needs the bot to shut down clean
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import aclosing
 
 import click
 
@@ -16,6 +17,7 @@ from bot.cli.up.browser import show_dashboard
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.cli.up.pins import PinJobWorker
+from bot.cli.up.preflight import LazyMachine
 from bot.config.folder import get_dashboard_address_path
 from bot.config.settings import Settings
 from bot.crews.install_check import check_crewai
@@ -50,7 +52,8 @@ async def _run_until_stopped(
 ) -> None:
     stop = create_stop_event()
     address_file = get_dashboard_address_path(settings.data_dir)
-    async with start_bot(settings) as replica:
+    async with start_bot(settings) as replica, aclosing(LazyMachine(terminal)) as machine:
+        replica.bot.preflight.machine = machine
         address = _format_sign_in_url(replica)
         write_private_file(address_file, f"{address}\n")
         show_dashboard(address, in_browser=in_browser)

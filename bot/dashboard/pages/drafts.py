@@ -14,6 +14,7 @@ from markdown_it.token import Token
 
 from bot.dashboard.actions import format_item_path
 from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.pages.preflight import describe_preflight
 from bot.dashboard.starting.offers import get_together_choice
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
@@ -49,6 +50,9 @@ async def _show_draft(viewer: Viewer, request: Request) -> PageData:
     item = viewer.describe_item(draft.item)
     text = audience.words(draft.body) if may_read_text else None
     is_split = draft.purpose is DraftPurpose.SPLIT
+    preflight = (
+        await describe_preflight(viewer, draft.item, request.parts) if is_split and text else None
+    )
     return {
         "draft": name,
         "item": item,
@@ -59,6 +63,7 @@ async def _show_draft(viewer: Viewer, request: Request) -> PageData:
         "text": text,
         "can_approve": can_be_approved(draft.purpose, text or ""),
         "together": await get_together_choice(viewer, draft.item) if is_split else None,
+        "preflight": preflight,
         "version": draft.body if text else None,
         **await run_in_thread(_render_draft_text, text or "", draft.purpose, audience.pages),
     }

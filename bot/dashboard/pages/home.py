@@ -10,6 +10,7 @@ from bot.dashboard.cache import PageCache
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.pages.agents import build_claim_row
+from bot.dashboard.pages.preflight import list_base_test_notices
 from bot.dashboard.pages.runs import build_run_rows, list_paused_profiles, list_running_agents
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.signals import (
@@ -94,6 +95,7 @@ async def show_home(viewer: Viewer, request: Request) -> PageData:
         "plan_files": await offer_plan_files(viewer, parts),
         "running": await list_running_agents(viewer, parts),
         "paused": await list_paused_profiles(viewer, parts),
+        "base_tests": list_base_test_notices(viewer, parts),
         "today": format_day(parts.now()),
     }
 

@@ -17,6 +17,8 @@ from bot.state.feature_tables.run_requests import is_run_requested, lacks_requir
 from bot.state.model import State
 from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId
+from bot.work.manual_steps import is_manual_step
+from bot.work.status import is_open_issue_in_served_repo
 
 
 class AgentBarrier(StrEnum):
@@ -137,3 +139,13 @@ def collect_required_skills(
     """
     marks = get_stored_marks(item, state).marks
     return frozenset((*marks.skills, *(label for label in marks.labels if label in known_skills)))
+
+
+def list_agent_issues(state: State) -> list[IssueId]:
+    """Return the open issues that the policy lets an agent take once they are ready."""
+    issues = (item for item in state.items if is_open_issue_in_served_repo(item, state))
+    return sorted(
+        item
+        for item in issues
+        if find_policy_barrier(item, state) is None and not is_manual_step(item, state)
+    )

@@ -7,6 +7,12 @@ import dataclasses
 from collections.abc import Iterable
 from typing import TypeVar
 
+from bot.features.merging.branch_rules import (
+    BranchProtection,
+    BranchRule,
+    MergeSettings,
+    list_merge_methods,
+)
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import IssueEvent, ListEndpoint
@@ -57,23 +63,6 @@ class MergeablePull(Pull):
     def is_for_side_branch(self) -> bool:
         branches = self.extract_branches()
         return branches is None or bool(branches.base)
-
-
-class _AllowedMergeMethods(GitHubShape):
-    allow_merge_commit: bool = True
-    allow_squash_merge: bool = True
-
-
-class _BranchRule(GitHubShape):
-    type: str = ""
-
-
-class _PushRestrictions(GitHubShape):
-    users: tuple[GitHubAccount, ...] = ()
-
-
-class _BranchProtection(GitHubShape):
-    restrictions: _PushRestrictions | None = None
 
 
 class _ProtectionSummary(GitHubShape):
@@ -160,7 +149,7 @@ class RemoteRepository:
         """
         if person == DASHBOARD_OPERATOR:
             return None
-        if "update" in await self._fetch_rule_types(branch):
+        if any(rule.type == "update" for rule in await self._fetch_ruleset_rules(branch)):
             return MergeStage.PROTECTED  # Only those who bypass the ruleset may push.
         refusal = await self._check_push_restrictions(person, branch)
         if refusal and (await self._fetch_permission(person)).is_at_least(Permission.ADMIN):
@@ -178,25 +167,38 @@ class RemoteRepository:
 
         Reading the list takes an administrator's rights. The members of its teams are not looked up.
         """
-        path = f"{reader.build_repository_path(self.name)}/branches/{reader.quote_path_segment(branch)}"
-        outcome = await self.send(Call(self.installation, "GET", f"{path}/protection"))
-        protection = reader.parse_if_present(outcome, _BranchProtection, "who may push")
+        protection = await self._fetch_protection(branch)
         if protection is not None:
             restrictions = protection.restrictions
             if restrictions is None or any(user.id == person.id for user in restrictions.users):
                 return None
             return MergeStage.PROTECTED
-        outcome = await self.send(Call(self.installation, "GET", path))
+        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
         shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
         if shown_branch is None:
             return MergeStage.FORBIDDEN
         return MergeStage.PUSHERS_UNKNOWN if shown_branch.has_protection_rule else None
 
-    async def _fetch_rule_types(self, branch: str) -> set[str]:
-        """Fetch the types of the rules that rulesets give ``branch``."""
+    def _build_branch_path(self, branch: str) -> str:
+        return f"{reader.build_repository_path(self.name)}/branches/{reader.quote_path_segment(branch)}"
+
+    async def _fetch_protection(self, branch: str) -> BranchProtection | None:
+        call = Call(self.installation, "GET", f"{self._build_branch_path(branch)}/protection")
+        return reader.parse_if_present(await self.send(call), BranchProtection, "who may push")
+
+    async def _fetch_ruleset_rules(self, branch: str) -> list[BranchRule]:
         path = f"rules/branches/{reader.quote_path_segment(branch)}"
-        rules = await self.fetch_list(ListEndpoint("rules", path, _BranchRule))
-        return {rule.type for rule in rules or ()}
+        return await self.fetch_list(ListEndpoint("rules", path, BranchRule)) or []
+
+    async def fetch_rules(self, branch: str) -> list[BranchRule]:
+        """Fetch the rules of ``branch`` that ecos may read. A private repository on the free plan has none."""
+        rules = await self._fetch_ruleset_rules(branch)
+        protection = await self._fetch_protection(branch)
+        return rules + protection.list_rules() if protection else rules
+
+    async def fetch_merge_settings(self) -> MergeSettings:
+        call = reader.build_repository_call(self.installation, self.name)
+        return reader.parse_answer(await self.send(call), MergeSettings, "a repository")
 
     async def _fetch_permission(self, person: Actor) -> Permission:
         call = reader.build_permission_call(self.installation, self.name, person.login)
@@ -217,12 +219,10 @@ class RemoteRepository:
 
     async def choose_merge_method(self, base: str) -> str:
         """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
-        call = reader.build_repository_call(self.installation, self.name)
-        allowed = reader.parse_answer(await self.send(call), _AllowedMergeMethods, "a repository")
-        needs_linear_history = "required_linear_history" in await self._fetch_rule_types(base)
-        if allowed.allow_merge_commit and not needs_linear_history:
-            return "merge"
-        return "squash" if allowed.allow_squash_merge else "rebase"
+        methods = list_merge_methods(
+            await self.fetch_merge_settings(), await self.fetch_rules(base)
+        )
+        return methods[0] if methods else "merge"  # GitHub then refuses it.
 
 
 def find_remote_repository(repo: RepoId, state: State, send: Send) -> RemoteRepository | None:

@@ -63,7 +63,7 @@ STILL_S = 60.0
 PORTS_TRIED = 50
 LATE_LISTING = Duration(15_000)
 """The most by which a delivery is listed late under chaos. Up to three looks of the bot pass over it."""
-MERGE_PERMISSIONS: Permissions = {"contents": "write", "actions": "write"}
+MERGE_PERMISSIONS: Permissions = {"contents": "write", "actions": "write", "workflows": "write"}
 """What the owner of an App adds so that it can merge, and run workflows again."""
 
 

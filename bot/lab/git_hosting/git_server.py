@@ -18,6 +18,7 @@ from bot.lab.sandbox.call import can_see
 from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of
 from bot.lab.sandbox.changes.branches import delete_branch
 from bot.lab.sandbox.changes.code import receive
+from bot.lab.sandbox.faults import check_token
 from bot.lab.sandbox.model.commits import Draft, ancestry, commit, tip
 from bot.lab.sandbox.model.records import Commit, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, not_found
@@ -94,6 +95,7 @@ class GitServer:
         if not isinstance(caller, AsUser):
             raise Refusal(403, "Write access to repository not granted.")
         allow(store, store.users[caller.user], repo, acts.Push)
+        check_token(self.box.world.faults, [("contents", "write")])
         return repo.id, caller.user
 
     def write_branches(self, repo: RepoId) -> None:

@@ -73,6 +73,14 @@ def caller_of(store: Store, headers: Mapping[str, str], now: Instant) -> Caller:
     return AsApp()
 
 
+def build_scope_headers(store: Store, headers: Mapping[str, str]) -> dict[str, str]:
+    """Return the header with the scopes of a classic or OAuth token. Other tokens have none."""
+    token = headers.get("authorization", "").rpartition(" ")[2]
+    if token.startswith(("ghp_", "gho_")) and token in store.user_tokens:
+        return {"x-oauth-scopes": ", ".join(store.token_scopes)}
+    return {}
+
+
 def _password(credential: str) -> str:
     """What basic authentication has as password, or as user name if there is no password."""
     try:

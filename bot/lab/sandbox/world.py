@@ -10,7 +10,7 @@ from bot.lab.sandbox import faults, limits
 from bot.lab.sandbox.acts import Act, EndWorkflow
 from bot.lab.sandbox.answers import http_date, refused, respond
 from bot.lab.sandbox.call import Call, Outcome, changed
-from bot.lab.sandbox.caller import AsUser, Caller, caller_of
+from bot.lab.sandbox.caller import AsUser, Caller, build_scope_headers, caller_of
 from bot.lab.sandbox.changes import workflows
 from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.history import remember
@@ -141,7 +141,8 @@ class World:
         )
         effect = outcome.effect if did else None
         self._apply(outcome, now)
-        response = respond(request, outcome, self._common_headers(who, now))
+        headers = self._common_headers(who, now) | build_scope_headers(self.store, request.headers)
+        response = respond(request, outcome, headers)
         if response.status == 304:
             self._refund(who)
         self._note(request, now, number, (who, response.status, effect, fault))

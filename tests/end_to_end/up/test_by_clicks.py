@@ -68,8 +68,13 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await click("", ("button", "Split"))
         await up.says("has a proposal")
         await move_chart_to_app(laptop)
+        apart = ("combobox", "How many pull requests", "One pull request for each issue")
         await click(
-            "", ("link", "Review the proposed"), ("text", "waits for N1"), ("button", "Approve")
+            "",
+            ("link", "Review the proposed"),
+            ("text", "waits for N1"),
+            apart,
+            ("button", "Approve"),
         )
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
@@ -103,9 +108,8 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         await click("", ("button", "Split"))
         await up.says("has a proposal")
         await move_chart_to_app(laptop)
-        together = ("combobox", "How many pull requests", "Together: one for each repository")
         proposal = (("link", "Review the proposed"), ("text", "waits for N1"))
-        await click("", *proposal, together, ("button", "Approve"))
+        await click("", *proposal, ("button", "Approve"))
 
         await up.says("opened noor/app#")
         (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")

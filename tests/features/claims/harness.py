@@ -17,6 +17,7 @@ from bot.features.claims.teams.roster import WorkerRoster
 from bot.features.claims.teams.staffing import StaffingService
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.service import ClaimTools
+from bot.features.preflight.tools.service import PreflightService
 from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import format_context_sessions
@@ -151,6 +152,7 @@ class AgentHarness(ReplicaHarness):
         self._services, self._runner, self.request = services, services.runner, services.request
         self.feed, self.sessions, self.log_calls = services.feed, services.sessions, services.calls
         self.claims, self.staffing = services.claims, services.staffing
+        self.preflight = PreflightService(services.runs)
         self.reports = services.runs.reports
 
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":

@@ -158,7 +158,12 @@ def test_merging_as_an_app_requires_contents_write_permission(draft):
 
 
 @pytest.mark.parametrize(
-    "settings", [{"merge_methods": ("squash", "rebase")}, {"needs_linear_history": True}]
+    "settings",
+    [
+        {"merge_methods": ("squash", "rebase")},
+        {"needs_linear_history": True},
+        {"rule_merge_methods": ("squash",)},
+    ],
 )
 def test_merge_squashes_with_title_and_body_when_merge_commits_are_not_allowed(settings):
     desk = MergeHarness(store=build_store(**settings))

@@ -54,7 +54,7 @@ class Laptop:
     folder: Path
     echoes: dict[tuple[str, str], int] = field(default_factory=dict)
     """The status of an error response that quotes the token, by HTTP method and end of the path."""
-    scopes: str = "gist, read:org, repo"
+    scopes: str = "gist, read:org, repo, workflow"
     printed: list[str] = field(default_factory=list)
 
     @property

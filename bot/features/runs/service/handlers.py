@@ -189,7 +189,7 @@ class RunService:
         self, caller: Caller, params: pin_arguments.ListPrivateDependencies
     ) -> tuple[pin_arguments.PrivateDependency, ...]:
         return await list_private_dependencies(
-            await _build_agent_caller(caller, params.profile), params
+            await _build_agent_caller_for_dry_run(caller, params.profile), params
         )
 
     async def list_pin_jobs(

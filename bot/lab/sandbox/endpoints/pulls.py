@@ -8,6 +8,7 @@ from bot.lab.sandbox.model.commits import found, tip_of
 from bot.lab.sandbox.model.merging import (
     check_merge_method,
     check_plan,
+    check_pull_rule,
     conflicts,
     has_just_moved,
     required_in,
@@ -56,6 +57,7 @@ def merge(call: Call) -> Outcome:
     if call.body.get("sha") not in (None, branch.head):
         raise Refusal(409, "Head branch was modified. Review and try the merge again.")
     check_merge_method(call.repo, method)
+    check_pull_rule(store, pull, method)
     is_linear = call.repo.needs_linear_history and branch.into == call.repo.default_branch
     if method == "merge" and is_linear:
         raise Refusal(405, "This branch must not contain merge commits.")
@@ -120,6 +122,7 @@ def show_protection(call: Call) -> Outcome:
             raise not_found()
     elif "administration" not in call.store.app.permissions:  # Also in a public repository.
         raise Refusal(403, "Resource not accessible by integration")
+    check_plan(call.store, call.repo.id)
     if not _has_branch_protection(call):
         raise Refusal(404, "Branch not protected")
     url = f"{api_url(call.store, call.repo)}/branches/{call.repo.default_branch}/protection"
@@ -147,6 +150,16 @@ def list_rules(call: Call) -> Outcome:
     )
     if call.repo.updaters is not None:
         rules.append({"type": "update", **ruleset})
+    if call.repo.required_approvals or call.repo.rule_merge_methods != MERGE_METHODS:
+        parameters = {
+            "required_approving_review_count": call.repo.required_approvals,
+            "allowed_merge_methods": [*call.repo.rule_merge_methods],
+            "dismiss_stale_reviews_on_push": False,
+            "require_code_owner_review": False,
+            "require_last_push_approval": False,
+            "required_review_thread_resolution": False,
+        }
+        rules.append({"type": "pull_request", **ruleset, "parameters": parameters})
     if not required:
         return Outcome(200, rules)
     rule = {

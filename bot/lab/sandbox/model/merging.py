@@ -5,7 +5,7 @@ from typing import Literal
 
 from bot.lab.sandbox.model.check_records import CheckRun, Required
 from bot.lab.sandbox.model.commits import changes, tip_of
-from bot.lab.sandbox.model.records import Branch, Ref, Repository
+from bot.lab.sandbox.model.records import Branch, Issue, Ref, Repository
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import Instant, RepoId, Visibility
@@ -108,6 +108,18 @@ def check_merge_method(repo: Repository, method: str) -> None:
     """Raise Refusal(405) unless ``repo`` allows ``method``."""
     if method not in repo.merge_methods:
         raise Refusal(405, f"The method {method} is not allowed on this repository.")
+
+
+def check_pull_rule(store: Store, pull: Issue, method: str) -> None:
+    """Raise Refusal(405) if a ruleset forbids ``method``, or asks for approvals that ``pull`` lacks."""
+    repo = store.repositories[pull.at.repo]
+    if not (pull.branch and pull.branch.into == repo.default_branch and has_rules(store, repo.id)):
+        return
+    approvers = {
+        review.author for review in store.comments_on(pull.at) if review.verdict == "approved"
+    }
+    if method not in repo.rule_merge_methods or len(approvers) < repo.required_approvals:
+        raise Refusal(405, "Repository rule violations found")
 
 
 def check_mergeable(store: Store, branch: Branch, *, passes_rules: bool = False) -> None:

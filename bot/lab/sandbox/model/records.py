@@ -60,6 +60,7 @@ class Repository:
     bind administrators, as is the default for branch protection. ``needs_linear_history``: that branch takes no
     merge commit. ``pushers``: if set, the only people besides administrators who may push to it.
     ``updaters``: if set, a ruleset restricts updates of that branch, and only these accounts bypass it.
+    ``required_approvals`` and ``rule_merge_methods``: what a ruleset asks of a pull request for that branch.
     """
 
     id: RepoId
@@ -79,6 +80,8 @@ class Repository:
     admins_pass: bool = False
     pushers: tuple[UserId, ...] | None = None
     updaters: tuple[UserId, ...] | None = None
+    required_approvals: int = 0
+    rule_merge_methods: tuple[str, ...] = MERGE_METHODS
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,0 +1,49 @@
+"""Makes the checks of an approval for all repositories in which work awaits agents."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import closing
+
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.preflight.client import PreflightClient
+from bot.features.preflight.report import BaseTest, PreflightFinding, PreflightRequest, Problem
+from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
+
+_SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
+
+
+def check_agent_work(
+    environment: Mapping[str, str], *, test_bases: bool
+) -> Iterator[DoctorFinding]:
+    """Yield what applies to the agents' work and what would stop it, and wait for the tests of the bases."""
+    with closing(PreflightClient(environment)) as client:
+        preflight = client.check_work(PreflightRequest(test_bases=test_bases))
+        yield from (report_ok("agents", line) for line in describe_settings(preflight))
+        for finding in preflight.findings:
+            if finding.problem is not Problem.PAUSED:  # `check_pauses` says more.
+                yield report_preflight_finding(finding)
+        yield from (_report_base_test(test) for test in preflight.base_tests if not test.is_running)
+        try:
+            if any(test.is_running for test in preflight.base_tests):
+                print_safe_text("Testing the default branches. Ctrl-C skips that.", err=True)
+            yield from map(_report_base_test, client.wait_for_base_tests(preflight))
+        except KeyboardInterrupt:
+            yield report_skipped("base", "not all tests of the default branches have ended")
+
+
+def report_preflight_finding(finding: PreflightFinding) -> DoctorFinding:
+    """Return a finding of the preflight as one of ``ecos doctor``."""
+    subject = "token" if finding.problem in _SCOPE_PROBLEMS else "agents"
+    make_finding = report_wrong if finding.problem is Problem.NO_REPO_SCOPE else report_warning
+    return make_finding(subject, describe_finding(finding))
+
+
+def _report_base_test(test: BaseTest) -> DoctorFinding:
+    make_finding = report_warning if test.has_problem else report_ok
+    return make_finding("base", describe_base_test(test))

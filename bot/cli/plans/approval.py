@@ -1,0 +1,126 @@
+"""Surrounds ``ecos approve`` for a split: shows the preflight, and stores whether the plan runs together."""
+
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import closing, suppress
+from dataclasses import dataclass
+
+import click
+
+from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.client.local_bot import read_bot_address
+from bot.cli.client.remote import call_as_operator, with_long_deadline
+from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.preflight.client import PreflightClient
+from bot.commands.parser import parse_terminal_command
+from bot.errors import UserMistake
+from bot.features.drafts.commands import Approve
+from bot.features.drafts.needs import list_candidate_drafts
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
+from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
+from bot.features.runs.arguments import Together
+from bot.features.runs.operations import TOGETHER
+from bot.features.runs.service.requesting import preselect_together
+from bot.orchestrator.inputs import name_lookup
+from bot.record.draft import DraftPurpose
+from bot.state.views import get_issue_ref
+from bot.system.terminal import has_terminal, substitute_program_name
+
+TOGETHER_OPTION = click.Option(
+    ["--together/--no-together"],
+    default=None,
+    help="Collect the work of a split in one pull request for each repository, or not. "
+    "Without this option, a terminal asks, and a script changes nothing.",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class _ProposedSplit:
+    """The split that an approval is for."""
+
+    draft: str
+    plan: str
+    preselected: bool | None
+    """The answer that is offered to whether the plan runs together, or None if there is no choice."""
+
+
+def approve_draft(
+    send_approval: Callable[[Mapping[str, str], Sequence[str]], int],
+    environment: Mapping[str, str],
+    words: Sequence[str],
+    together: bool | None,
+) -> int:
+    """Approve the draft that ``words`` name, and return the exit code, which no finding changes."""
+    split = _find_split(environment, words)
+    if split is None and together is not None:
+        raise UserMistake(
+            "Nothing was approved: --together and --no-together need one proposed split. "
+            "Name it by the id that `ecos drafts` shows."
+        )
+    if split is None:
+        return send_approval(environment, words)
+    read_bot_address(environment)  # raises if no bot runs, before anything is asked
+    shows_checks = not (wants_json() or environment.get("ECOS_TOKEN"))
+    is_person = shows_checks and has_terminal()
+    with closing(PreflightClient(environment)) as client:
+        request = PreflightRequest(split.plan, test_bases=is_person)
+        preflight = client.check_work(request) if shows_checks else Preflight()
+        _show_preflight(preflight)
+        if together is None and is_person and split.preselected is not None:
+            _print_line(
+                "Together, the plan gets one pull request in each repository, and no issue waits for a merge."
+            )
+            together = click.confirm("Run its issues together?", split.preselected, err=True)
+        if together is not None:
+            # First, since a runner may take the issues as soon as they are filed.
+            call_as_operator(
+                with_long_deadline(environment), TOGETHER, Together(split.plan, together)
+            )
+        exit_code = send_approval(environment, [split.draft])
+        if exit_code == 0 and any(test.is_running for test in preflight.base_tests):
+            with suppress(KeyboardInterrupt):
+                _print_line(
+                    "Waiting for the tests. Ctrl-C ends the waiting, and the approval stays."
+                )
+                for test in client.wait_for_base_tests(preflight):
+                    _show_base_test(test)
+    return exit_code
+
+
+def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _ProposedSplit | None:
+    """Return the split that ``words`` approve, or None if they mean another draft, or not exactly one."""
+    with open_ledger_view_or_empty(environment) as ledger:
+        state = ledger.state
+        grammar = name_lookup.get_thread_grammar(state, get_app_or_default(state), None)
+        command = parse_terminal_command(("approve", *words), grammar)
+        if not isinstance(command, Approve):
+            return None
+        candidates = list_candidate_drafts(command.draft, None, state)
+        if len(candidates) != 1:
+            return None
+        draft = OPEN_DRAFTS.of(state)[candidates[0]]
+        if draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
+            return None
+        return _ProposedSplit(
+            draft=candidates[0],
+            plan=str(get_issue_ref(state, draft.item)),
+            preselected=preselect_together(draft.item, ledger.build_audience().work),
+        )
+
+
+def _show_preflight(preflight: Preflight) -> None:
+    for line in describe_settings(preflight):
+        _print_line(line)
+    for finding in preflight.findings:
+        _print_line(f"Warning: {describe_finding(finding)}")
+    for test in preflight.base_tests:
+        _show_base_test(test)
+
+
+def _show_base_test(test: BaseTest) -> None:
+    prefix = "Warning: " if test.has_problem else ""
+    _print_line(prefix + describe_base_test(test))
+
+
+def _print_line(line: str) -> None:
+    print_safe_text(substitute_program_name(line), err=True)

@@ -1,0 +1,83 @@
+"""Gets a preflight for a command of the terminal."""
+
+import asyncio
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from bot.cli.client.remote import call_as_operator
+from bot.cli.client.running_demo import is_demo
+from bot.config.normalization import normalize_environment
+from bot.config.settings_file import merge_settings_file
+from bot.errors import EcosError
+from bot.features.preflight.operations import BASE_TESTS, CHECK
+from bot.features.preflight.report import (
+    BaseTest,
+    Preflight,
+    PreflightFinding,
+    PreflightRequest,
+    Problem,
+)
+from bot.messaging.jsonrpc import Nothing
+from bot.system.event_loop import new_event_loop
+
+if TYPE_CHECKING:
+    from bot.cli.preflight.machine import LocalMachine
+
+POLL_INTERVAL_SECONDS = 0.5
+
+
+class PreflightClient:
+    """Asks the bot, and checks this machine itself unless ``ecos up`` has done that. Close it after use."""
+
+    def __init__(self, environment: Mapping[str, str]) -> None:
+        self._environment = {**environment, "ECOS_TOKEN": "", "ECOS_URL": ""}
+        self._loop = asyncio.Runner(loop_factory=new_event_loop)
+        self._machine: LocalMachine | None = None
+
+    def close(self) -> None:
+        """End the tests that this process runs. Those of ``ecos up`` go on."""
+        if self._machine:
+            self._loop.run(self._machine.aclose())
+        self._loop.close()
+
+    def check_work(self, request: PreflightRequest) -> Preflight:
+        """Make the quick checks, and start the slow ones. An error becomes a finding."""
+        try:
+            preflight = call_as_operator(self._environment, CHECK, request)
+            # The user's own token and profiles have nothing to do with a demo.
+            if (
+                preflight.is_machine_checked
+                or not preflight.repositories
+                or is_demo(self._environment)
+            ):
+                return preflight
+            settings = normalize_environment(merge_settings_file(self._environment))
+        except EcosError as error:
+            return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "ecos", str(error)),))
+        from bot.cli.preflight.machine import LocalMachine  # noqa: PLC0415 the runner takes long to import
+
+        self._machine = LocalMachine(settings)
+        return self._loop.run(self._machine.add_checks(preflight, test_bases=request.test_bases))
+
+    def wait_for_base_tests(self, preflight: Preflight) -> Iterator[BaseTest]:
+        """Yield the result of each test that was still running in ``preflight``, once it has ended."""
+        for test in preflight.base_tests:
+            if test.is_running:
+                yield self._wait_for_test(test)
+
+    def _wait_for_test(self, test: BaseTest) -> BaseTest:
+        while test.is_running:
+            self._loop.run(asyncio.sleep(POLL_INTERVAL_SECONDS))
+            tests = {(row.profile, row.repository): row for row in self._list_base_tests()}
+            lost = replace(test, is_running=False, outcome="not-run", detail="its result was lost")
+            test = tests.get((test.profile, test.repository), lost)
+        return test
+
+    def _list_base_tests(self) -> tuple[BaseTest, ...]:
+        if self._machine:
+            return self._machine.list_base_tests()
+        try:
+            return call_as_operator(self._environment, BASE_TESTS, Nothing())
+        except EcosError:  # The bot has ended, and its tests with it.
+            return ()

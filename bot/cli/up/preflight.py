@@ -1,0 +1,42 @@
+"""Lets the bot of ``ecos up`` check this machine for a preflight, and prints the results that come later."""
+
+import asyncio
+from typing import TYPE_CHECKING
+
+from bot.cli.terminal import Terminal
+from bot.cli.up.needs import print_with_time
+from bot.features.preflight.report import BaseTest, Preflight
+from bot.features.preflight.texts import describe_base_test
+
+if TYPE_CHECKING:
+    from bot.cli.preflight.machine import LocalMachine
+
+
+class LazyMachine:
+    """Stands for a ``LocalMachine``, whose code is imported only for the first preflight."""
+
+    def __init__(self, terminal: Terminal) -> None:
+        self._terminal = terminal
+        self._environment = terminal.load_settings()
+        self._machine: LocalMachine | None = None
+
+    async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight:
+        machine_type = await asyncio.to_thread(_import_machine)
+        self._machine = self._machine or machine_type(self._environment, self._print_result)
+        return await self._machine.add_checks(preflight, test_bases=test_bases)
+
+    def list_base_tests(self) -> tuple[BaseTest, ...]:
+        return self._machine.list_base_tests() if self._machine else ()
+
+    async def aclose(self) -> None:
+        if self._machine:
+            await self._machine.aclose()
+
+    def _print_result(self, test: BaseTest) -> None:
+        print_with_time(self._terminal.redaction(describe_base_test(test)))
+
+
+def _import_machine() -> "type[LocalMachine]":
+    from bot.cli.preflight.machine import LocalMachine  # noqa: PLC0415
+
+    return LocalMachine

@@ -1,0 +1,66 @@
+"""Shows the operator a plan's preflight, above Approve or on a page of its own."""
+
+from dataclasses import replace
+
+from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.starting.offers import act_as_operator
+from bot.dashboard.translation import message
+from bot.features.preflight.report import PreflightRequest
+from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
+from bot.vocabulary import IssueId
+
+
+async def describe_preflight(
+    viewer: Viewer, plan: IssueId | None, parts: BotParts
+) -> PageData | None:
+    """Check ``plan`` or all work, and return the data for ``preflight/card.html``. Only an operator gets any."""
+    if not viewer.operates or parts.preflight is None:
+        return None
+    operator = await act_as_operator(parts)
+    request = PreflightRequest(str(operator.format_item_name(plan)) if plan else None)
+    preflight = await parts.preflight.check_work(replace(operator, sees=viewer.sees), request)
+    if not preflight.repositories:
+        return None
+    language = parts.state.policy.language
+    tests = preflight.base_tests
+    return {
+        "settings": describe_settings(preflight, language),
+        "warnings": [
+            *(describe_finding(finding, language) for finding in preflight.findings),
+            *(describe_base_test(test, language) for test in tests if test.has_problem),
+        ],
+        "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
+        "is_testing": any(test.is_running for test in tests),
+    }
+
+
+def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[PageData]:
+    """List for an operator the tests of default branches that still run or have not passed. It starts none."""
+    if not (viewer.operates and parts.preflight and parts.preflight.machine):
+        return []
+    state = viewer.audience.state
+    visible = {str(repository.snapshot.name) for repository in state.repositories.values()}
+    return [
+        {
+            "text": describe_base_test(test, parts.state.policy.language),
+            "has_problem": test.has_problem,
+        }
+        for test in parts.preflight.machine.list_base_tests()
+        if test.repository in visible and test.outcome != "passed"
+    ]
+
+
+async def _show_preflight(viewer: Viewer, request: Request) -> PageData:
+    plan = viewer.find_item(**request.path) if request.path else None
+    if not viewer.operates:
+        raise Forbidden(message("Only the operator may start agents."))
+    return {
+        "item": viewer.describe_item(plan) if plan else None,
+        "preflight": await describe_preflight(viewer, plan, request.parts),
+    }
+
+
+PAGES = tuple(
+    Page(path, message("Before agents start"), "preflight/page.html", _show_preflight, live=False)
+    for path in ("/preflight", "/preflight/{owner}/{repo}/{number:int}")
+)

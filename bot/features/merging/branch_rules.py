@@ -1,0 +1,84 @@
+"""Defines what GitHub says about merges into a branch, and finds the methods that this leaves.
+
+https://docs.github.com/rest/repos/rules, https://docs.github.com/rest/branches/branch-protection
+"""
+
+from collections.abc import Iterable
+
+from bot.github.objects import GitHubAccount, GitHubShape
+
+
+class MergeSettings(GitHubShape):
+    """The settings of a repository that concern merges."""
+
+    default_branch: str = ""
+    allow_merge_commit: bool = True
+    allow_squash_merge: bool = True
+    allow_rebase_merge: bool = True
+
+
+class PullRequirements(GitHubShape):
+    """What a rule asks of a pull request."""
+
+    required_approving_review_count: int = 0
+    require_last_push_approval: bool = False
+    allowed_merge_methods: tuple[str, ...] | None = None
+
+    @property
+    def needs_approval(self) -> bool:
+        return self.required_approving_review_count > 0 or self.require_last_push_approval
+
+
+class BranchRule(GitHubShape):
+    """One rule of a ruleset."""
+
+    type: str = ""
+    parameters: PullRequirements | None = None
+
+
+class _PushRestrictions(GitHubShape):
+    users: tuple[GitHubAccount, ...] = ()
+
+
+class _ProtectionSwitch(GitHubShape):
+    enabled: bool = False
+
+
+class BranchProtection(GitHubShape):
+    """A branch protection rule, which is older than rulesets. Only administrators can read it."""
+
+    restrictions: _PushRestrictions | None = None
+    required_pull_request_reviews: PullRequirements | None = None
+    required_linear_history: _ProtectionSwitch | None = None
+    required_signatures: _ProtectionSwitch | None = None
+    lock_branch: _ProtectionSwitch | None = None
+
+    def list_rules(self) -> list[BranchRule]:
+        """List what this protection requires, in the form that rulesets have."""
+        switches = {
+            "required_linear_history": self.required_linear_history,
+            "required_signatures": self.required_signatures,
+            "lock_branch": self.lock_branch,
+        }
+        rules = [
+            BranchRule(type=name) for name, switch in switches.items() if switch and switch.enabled
+        ]
+        if reviews := self.required_pull_request_reviews:
+            rules.append(BranchRule(type="pull_request", parameters=reviews))
+        return rules
+
+
+def list_merge_methods(settings: MergeSettings, rules: Iterable[BranchRule]) -> list[str]:
+    """List the methods that the repository and all ``rules`` allow, the one that ecos prefers first."""
+    switches = {
+        "merge": settings.allow_merge_commit,
+        "squash": settings.allow_squash_merge,
+        "rebase": settings.allow_rebase_merge,
+    }
+    allowed = {method for method, is_on in switches.items() if is_on}
+    for rule in rules:
+        if rule.type == "required_linear_history":
+            allowed.discard("merge")
+        if rule.parameters and rule.parameters.allowed_merge_methods:
+            allowed &= {*rule.parameters.allowed_merge_methods}
+    return [method for method in switches if method in allowed]

@@ -1,0 +1,33 @@
+"""Defines the operations of the preflight, which only the operator's terminal may call."""
+
+from typing import TYPE_CHECKING
+
+from bot.api.operation import HandlerParts, Operation, OperationEffect
+from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
+from bot.messaging.jsonrpc import Nothing
+
+if TYPE_CHECKING:
+    from bot.features.preflight.tools.service import PreflightService
+
+
+def _get_service(parts: HandlerParts) -> "PreflightService":
+    from bot.features.preflight.tools.service import PreflightService
+
+    return parts[PreflightService]
+
+
+CHECK = Operation(
+    name="preflight.check",
+    params=PreflightRequest,
+    result=Preflight,
+    handler=lambda bot: _get_service(bot).check_work,
+    effect=OperationEffect.READS,
+    slow=True,
+)
+BASE_TESTS = Operation(
+    name="preflight.base_tests",
+    params=Nothing,
+    result=tuple[BaseTest, ...],
+    handler=lambda bot: _get_service(bot).list_base_tests,
+    effect=OperationEffect.READS,
+)

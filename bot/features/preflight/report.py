@@ -1,0 +1,102 @@
+"""Defines the request for a preflight and its result, whose commands and paths only the operator may see."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Literal
+
+from bot.api.arguments import Arguments
+from bot.features.runs.arguments import ProfileLimits
+
+
+class PreflightRequest(Arguments, frozen=True):
+    """Check the repositories of ``plan`` and of its proposed issues, or else all where work awaits agents."""
+
+    plan: str | None = None
+    test_bases: bool = True
+    """Whether to start the tests of the default branches."""
+
+
+class Problem(StrEnum):
+    """What a preflight can find. The texts have a sentence and a remedy for each."""
+
+    NO_AGENT = "no-agent"
+    AGENT_NOT_ALLOWED = "agent-not-allowed"
+    PAUSED = "paused"
+    DAILY_LIMIT = "daily-limit"
+    BROKEN_PROFILE = "broken-profile"
+    NO_TESTS = "no-tests"
+    NO_PUSH = "no-push"
+    NO_REPO_SCOPE = "no-repo-scope"
+    PUBLIC_SCOPE_ONLY = "public-scope-only"
+    NO_WORKFLOW_SCOPE = "no-workflow-scope"
+    APP_PERMISSION = "app-permission"
+    REVIEW_REQUIRED = "review-required"
+    SIGNATURES_REQUIRED = "signatures-required"
+    FORBIDDING_RULE = "forbidding-rule"
+    NO_MERGE_METHOD = "no-merge-method"
+    LOW_DISK = "low-disk"
+    NOT_CHECKED = "not-checked"
+
+
+@dataclass(frozen=True, slots=True)
+class PreflightFinding:
+    """One thing that may stop the work or its merge."""
+
+    problem: Problem
+    subject: str = ""
+    """The repository, profile or folder that has the problem."""
+    detail: str = ""
+    """A name, number or error that the problem's sentence quotes."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedAgent:
+    """A profile that the bot knows, with the limits that are in force."""
+
+    profile: str
+    limits: ProfileLimits
+    is_connected: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedCommands:
+    """The commands with which a profile sets up and tests its work in a repository, without secrets."""
+
+    profile: str
+    repository: str
+    setup: tuple[str, ...]
+    test: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class BaseTest:
+    """A run of a profile's set-up and tests on a repository's default branch."""
+
+    profile: str
+    repository: str
+    branch: str
+    outcome: Literal["passed", "failed", "not-run"] | None = None
+    """How the last run on this commit ended, if one has."""
+    is_running: bool = False
+    detail: str = ""
+    """The command that failed, or why nothing could be run."""
+    log: str = ""
+    """The file with the commands' output."""
+
+    @property
+    def has_problem(self) -> bool:
+        return self.outcome in ("failed", "not-run")
+
+
+@dataclass(frozen=True, slots=True)
+class Preflight:
+    """What will apply to the work in some repositories, and what may stop it."""
+
+    repositories: tuple[str, ...] = ()
+    agents: tuple[PlannedAgent, ...] = ()
+    """The connected profiles or, if there is none, those that have run before."""
+    commands: tuple[PlannedCommands, ...] = ()
+    findings: tuple[PreflightFinding, ...] = ()
+    base_tests: tuple[BaseTest, ...] = ()
+    is_machine_checked: bool = False
+    """Whether profiles, tests and disk were looked at. A bot does that only under ``ecos up``."""

@@ -1,0 +1,69 @@
+"""Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
+
+from bot.features.preflight.report import BaseTest, PlannedAgent, Preflight, PreflightFinding
+from bot.record.plain import to_plain
+from bot.text.templates import Markdown, MessageTemplates
+from bot.vocabulary import Language
+
+TEXTS = MessageTemplates(__file__)
+
+
+def _render(macro: str, language: Language, **values: str) -> str:
+    # These texts never go to GitHub, whose escapes would garble paths and commands.
+    verbatim = {name: Markdown(value) for name, value in values.items()}
+    return str(getattr(TEXTS[language], macro)(**verbatim))
+
+
+def describe_finding(finding: PreflightFinding, language: Language = Language.ENGLISH) -> str:
+    """Say what was found, and what to do about it."""
+    detail = " ".join(finding.detail.split()).removesuffix(".")
+    return _render(
+        "finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail
+    )
+
+
+def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
+    """Say how the test of a default branch has ended, or that it has not."""
+    return _render(
+        "base_test",
+        language,
+        outcome=test.outcome or "",
+        repository=test.repository,
+        branch=test.branch,
+        detail=test.detail,
+        log=test.log,
+    )
+
+
+def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
+    """Return a line for each agent with its limits, and for each repository with its commands."""
+    connected = [agent for agent in preflight.agents if agent.is_connected]
+    lines = [_describe_agent(agent, language) for agent in connected]
+    profiles = {commands.profile for commands in preflight.commands}
+    lines += (
+        _render(
+            "commands",
+            language,
+            repository=commands.repository,
+            profile=commands.profile if len(profiles) > 1 else "",
+            setup=" && ".join(commands.setup),
+            test=" && ".join(commands.test),
+        )
+        for commands in preflight.commands
+        if commands.setup or commands.test
+    )
+    lines += (
+        _render("unseen_profile", language, profile=agent.profile)
+        for agent in connected
+        if agent.profile not in profiles
+    )
+    return lines
+
+
+def _describe_agent(agent: PlannedAgent, language: Language) -> str:
+    limits = (
+        _render("limit", language, name=name, amount=f"{amount:g}")
+        for name, amount in to_plain(agent.limits).items()
+        if amount is not None
+    )
+    return _render("agent", language, profile=agent.profile, limits=", ".join(limits))

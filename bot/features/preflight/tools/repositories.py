@@ -1,0 +1,37 @@
+"""Finds the repositories in which agents will work."""
+
+from collections.abc import Iterator
+
+from bot.api.caller import Caller
+from bot.features.claims.barriers import list_agent_issues
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.runs.service.requesting import is_plan, list_issues_to_run
+from bot.features.split.comment import parse_proposal
+from bot.features.split.verify import resolve_repository_name
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import DraftPurpose
+from bot.vocabulary import IssueId, RepoId
+
+
+def list_work_repositories(caller: Caller, plan: IssueId | None) -> list[RepoId]:
+    """List the visible repositories with open or proposed issues for agents: those of ``plan``, or all."""
+    work = caller.build_work_model()
+    if plan is None:
+        issues = list_agent_issues(caller.state)
+    else:
+        issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
+    repos = {issue.repo for issue in issues}.union(_list_proposed_repositories(caller, plan))
+    return sorted(repos & caller.sees)
+
+
+def _list_proposed_repositories(caller: Caller, plan: IssueId | None) -> Iterator[RepoId]:
+    state = caller.state
+    for draft in OPEN_DRAFTS.of(state).values():
+        home = state.repositories.get(draft.item.repo)
+        if not home or draft.purpose is not DraftPurpose.SPLIT or plan not in (None, draft.item):
+            continue
+        audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
+        for issue in parse_proposal(caller.get_stored_text(draft.body) or "").issues:
+            repo = resolve_repository_name(issue.repository, audience)
+            if repo is not None and not issue.is_manual:
+                yield repo

@@ -1,0 +1,113 @@
+"""Makes the checks that the bot can make, and has the runner's machine add its own."""
+
+import asyncio
+from collections.abc import Iterator, Sequence
+from itertools import chain
+from typing import Protocol
+
+from bot.api.caller import Caller
+from bot.features.merging.remote_repository import find_remote_repository
+from bot.features.preflight.branch_rules import check_branch_rules
+from bot.features.preflight.report import (
+    BaseTest,
+    PlannedAgent,
+    Preflight,
+    PreflightFinding,
+    PreflightRequest,
+    Problem,
+)
+from bot.features.preflight.rights import check_app_permissions, check_token_scopes
+from bot.features.preflight.tools.repositories import list_work_repositories
+from bot.features.preflight.tools.time_limit import run_quick_check
+from bot.features.runs import arguments as runs
+from bot.features.runs.service.handlers import RunService
+from bot.messaging.jsonrpc import Nothing
+from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
+from bot.state.model import State
+from bot.vocabulary import RepoId
+
+
+class RunnerMachine(Protocol):
+    """The checks that need the user's profiles and the runner's folder."""
+
+    async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight: ...
+
+    def list_base_tests(self) -> tuple[BaseTest, ...]: ...
+
+
+class PreflightService:
+    """Answers the terminal and the dashboard."""
+
+    def __init__(self, run_service: RunService) -> None:
+        self._run_service = run_service
+        self.machine: RunnerMachine | None = None
+        """Only ``ecos up`` sets this, since a server runs no repository's code."""
+
+    async def check_work(self, caller: Caller, params: PreflightRequest) -> Preflight:
+        """Make the quick checks, and start the slow ones."""
+        plan = caller.resolve_item(params.plan) if params.plan else None
+        listing = await self._run_service.list_runs(caller, runs.List())
+        state = caller.state
+        profiles = [row for row in listing.profiles if find_agent_by_name(row.name, state)]
+        connected = [row for row in profiles if row.is_asking or row.running]
+        repos = list_work_repositories(caller, plan)
+        # A server on which no runner has ever worked may be meant only for people.
+        expects_runner = plan or profiles or _acts_as_user(state)
+        if not (repos and expects_runner):
+            return Preflight()
+        preflight = Preflight(
+            repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in repos),
+            agents=tuple(
+                PlannedAgent(row.name, row.limits, is_connected=row in connected)
+                for row in connected or profiles
+            ),
+            findings=(*_check_agents(connected, repos, state), *await _check_github(caller, repos)),
+        )
+        if self.machine is None:
+            return preflight
+        return await self.machine.add_checks(preflight, test_bases=params.test_bases)
+
+    async def list_base_tests(self, _: Caller, __: Nothing) -> tuple[BaseTest, ...]:
+        return self.machine.list_base_tests() if self.machine else ()
+
+
+def _acts_as_user(state: State) -> bool:
+    return state.app is not None and state.app.as_user
+
+
+def _check_agents(
+    connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], state: State
+) -> Iterator[PreflightFinding]:
+    """Check that a runner is connected that may start agents now, in each of ``repos``."""
+    if not connected:
+        yield PreflightFinding(Problem.NO_AGENT)
+        return
+    allowed = set[RepoId]()
+    for row in connected:
+        if agent := find_agent_by_name(row.name, state):
+            allowed |= find_agent_repositories(agent, state)
+        if row.paused:
+            yield PreflightFinding(Problem.PAUSED, row.name)
+        elif row.reached_daily_limit:
+            option = row.reached_daily_limit.replace("_", "-")
+            yield PreflightFinding(Problem.DAILY_LIMIT, row.name, option)
+    for repo in sorted({*repos} - allowed):
+        name = state.repositories[repo].snapshot.name
+        yield PreflightFinding(Problem.AGENT_NOT_ALLOWED, str(name))
+
+
+async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[PreflightFinding]:
+    """Ask GitHub whether the bot's own token or App could merge in ``repos``."""
+    state = caller.state
+    send = caller.ports.github.send
+    remotes = [remote for repo in repos if (remote := find_remote_repository(repo, state, send))]
+    checks = [run_quick_check(str(remote.name), check_branch_rules(remote)) for remote in remotes]
+    if _acts_as_user(state):
+        checks.append(run_quick_check("GitHub", check_token_scopes(send)))
+    else:
+        owners = {remote.installation: remote.name.owner for remote in remotes}
+        checks += (
+            run_quick_check(owner, check_app_permissions(send, installation, owner))
+            for installation, owner in owners.items()
+        )
+    return [*chain.from_iterable(await asyncio.gather(*checks))]

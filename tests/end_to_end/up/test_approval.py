@@ -1,0 +1,132 @@
+"""The approval of a split shows what will run and what would stop it, and stores whether it runs together."""
+
+import json
+import re
+import shutil
+from contextlib import asynccontextmanager
+from dataclasses import replace
+
+import httpx
+import pytest
+
+from bot.cli.client.ledger import open_ledger_view
+from bot.lab.sandbox import acts
+from bot.state.feature_tables.joint_runs import get_stored_together_choice
+from tests.end_to_end.process import spawn_ecos
+from tests.end_to_end.up.laptop import AGENT
+from tests.end_to_end.up.tutorial_reader import run_to_its_end
+
+pytestmark = pytest.mark.anyio
+KEY = "sk-0123456789abcdefghij"
+
+
+def write_profile(laptop, **settings):
+    file = laptop.folder / "home/.config/ecos/profiles.yml"
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(json.dumps({AGENT: settings}))
+
+
+def read_choice(laptop):
+    folder = laptop.folder / "home/.local/state/ecos/data"
+    with open_ledger_view({"ECOS_DATA_DIR": str(folder)}) as ledger:
+        return get_stored_together_choice(ledger.resolve_item("core#1"), ledger.state)
+
+
+@asynccontextmanager
+async def propose_split(laptop, *options):
+    """Run ``ecos up`` with a proposal for one issue in ``app``. Yield the process, and the draft's id."""
+    laptop.act(acts.WriteFile, "app", "Makefile", "test:\n")
+    (laptop.folder / "here/plan.md").write_text("# Diary\n\n- [ ] app: Draw a chart\n")
+    async with laptop.up("--yes", "--adopt", "--no-browser", *options) as up:
+        await up.says("Ctrl-C")
+        _, output = await laptop.run("split", "plan.md", "--repository", "core", "--yes")
+        yield up, re.search(r"approve (\w{8})", output)[1]
+
+
+async def read_page(up, path):
+    address = (await up.says("Dashboard: ")).replace("/?", f"{path}?")
+    async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=90) as browser:
+        return (await browser.get(address)).raise_for_status().text
+
+
+async def test_base_is_tested_in_the_wrapper_and_its_failure_is_reported_after_the_approval(laptop):
+    folder = laptop.folder
+    laptop.install("wrap", 'WRAPPED=yes exec "$@"')
+    laptop.install(
+        "check",
+        f'echo "$WRAPPED$GH_TOKEN" * > {folder}/ran\n'
+        f"until [ -e {folder}/end ]; do {shutil.which('sleep')} 0.1; done; [ -e {folder}/mended ]",
+    )
+    write_profile(
+        laptop, test=["check", KEY, "<b>"], wrapper=["wrap"], environment={"API_KEY": KEY}
+    )
+    async with propose_split(laptop) as (up, draft):
+        page = await read_page(up, f"/drafts/{draft}")
+        assert "noor/app is tested with <code>check " in page
+        assert "&lt;b&gt;" in page
+        assert "noor/app is being tested on main." in page
+
+        assert (await laptop.run("approve", "--together"))[0] == 0
+        assert read_choice(laptop) is True
+        (folder / "end").touch()
+        await up.says("noor/app fails on main")
+        home = await read_page(up, "/")
+        assert "noor/app fails on main" in home
+        assert KEY not in page + home + up.output
+        assert (folder / "ran").read_text().split()[:2] == ["yes", "Makefile"]
+
+        (folder / "mended").touch()
+        await up.until(lambda: laptop.has_comment("N1 is filed"))
+        assert "base: noor/app passes on main" in (await laptop.run("doctor", "--all"))[1]
+        assert "fails on main" not in await read_page(up, "/")
+
+
+async def test_no_test_runs_once_the_runners_wrapper_is_gone_from_its_profile(laptop):
+    laptop.install("wrap", 'exec "$@"')
+    laptop.install("check", f": > {laptop.folder}/ran")
+    write_profile(laptop, test=["check"], wrapper=["wrap"])
+    async with propose_split(laptop, "--agent", AGENT) as (up, _):
+        await up.says("Nothing can start")
+        write_profile(laptop, test=["check"])
+        _, output = await laptop.run("doctor", "--all")
+    assert "has lost its wrapper" in output
+    assert "240 min a day" in output
+    assert not (laptop.folder / "ran").exists()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("options", "choice"), [((), None), (("--no-together",), False)])
+async def test_script_is_asked_nothing_and_approves_despite_findings(laptop, options, choice):
+    world = laptop.box.world
+    world.store = replace(world.store, token_scopes=("repo",))
+    async with propose_split(laptop):
+        world.faults = replace(world.faults, token_lacks=("contents=write",))
+        assert (await laptop.run("doctor"))[1].count("--scopes workflow") == 1
+        code, output = await laptop.run("approve", *options)
+        assert code == 0
+        for words in (
+            "No agent",
+            "run tests noor/app",
+            "--scopes workflow",
+            "cannot push to noor/app",
+        ):
+            assert output.count(words) == 1, output
+        assert read_choice(laptop) is choice
+        assert "Nothing was approved" in (await laptop.run("approve", "--together"))[1]
+
+
+@pytest.mark.long
+async def test_terminal_tests_the_base_itself_if_the_bot_is_a_server(laptop):
+    laptop.install("check", "exit 1")
+    write_profile(laptop, test=["check"])
+    async with propose_split(laptop):
+        pass
+    server = await spawn_ecos(laptop.environment | {"ECOS_PORT": "0"}, "serve", "--poll")
+    try:
+        await server.stdout.readuntil(b"It writes")
+        shown = "…\nRun its issues together? [Y/n]:\nApproved…\nWarning: noor/app fails on main…"
+        await run_to_its_end(laptop, "ecos approve", shown)
+        assert read_choice(laptop) is True
+    finally:
+        server.terminate()
+        await server.communicate()
