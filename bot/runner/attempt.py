@@ -171,6 +171,7 @@ class AttemptExecutor:
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
+            saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
         self._files.save_attempt(
             replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None)
         )

@@ -6,7 +6,7 @@ The bot says how many slots there are.
 import asyncio
 import dataclasses
 import time
-from contextlib import closing, suppress
+from contextlib import suppress
 
 from msgspec.structs import replace
 
@@ -20,6 +20,8 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.claim import CLAIM_LIFETIME_SECONDS
+from bot.runner.cleaning import FolderCleaner
+from bot.runner.disk_guard import DiskGuard
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.watcher import PinWatcher
 from bot.runner.result import AttemptResult
@@ -32,7 +34,9 @@ SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 CLEANUP_INTERVAL_SECONDS = 60
 PIN_JOB_POLL_SECONDS = 2
-_MAX_WORKSPACES_PER_CLEANUP = 2_000
+MAX_REMOVAL_DELAY_SECONDS = 2
+"""How long the removal of a workspace leaves processor and disk to slots that are starting their agents."""
+_DISK_REASON = "disk"
 _RUNNER_STOPPED_RESULT = AttemptResult(AgentAttemptEnding.STOPPED, "the runner was stopped")
 
 
@@ -67,7 +71,10 @@ class AgentRunner:
         self._base_watch = BaseBranchWatcher(parts, work_request.runner)
         self._pin_watcher = PinWatcher()
         self._is_trying_pins = False
-        self._items_still_open: set[str] = set()
+        self._cleaner = FolderCleaner(parts)
+        self._attempt_ended = asyncio.Event()
+        self._disk_guard = DiskGuard(parts, self._cleaner)
+        self._takes_disk_space = False
         self._repositories_without_tests: set[str] = set()
         self._dollar_warning = build_dollar_limit_warning(parts.profile)
         parts.bot.on_outage_change = self._report_connection_change
@@ -98,7 +105,8 @@ class AgentRunner:
         chores = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
             chores.append(asyncio.create_task(self._watch_pin_jobs()))
-        for chore in chores:
+        removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
+        for chore in (*chores, removal_task):
             chore.add_done_callback(self._stop_if_task_failed)
         try:
             await self._stopping.wait()
@@ -106,7 +114,10 @@ class AgentRunner:
             await self._shut_down_slots()
         finally:
             await cancel_and_wait(
-                *chores, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
+                *chores,
+                removal_task,
+                *self._tasks.values(),
+                repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS,
             )
         if self._error:
             raise self._error
@@ -159,22 +170,37 @@ class AgentRunner:
     async def _ask_for_work(self, slot: int, wait_seconds: int) -> runs.NextResult:
         """Ask the bot for an attempt for ``slot``, and wait up to ``wait_seconds`` for one.
 
-        The request says that this runner can join a plan's branch only once the bot has shown that it accepts
-        that field.
+        The request says that this runner can join a plan's branch, or that it lacks disk space, only once the
+        bot has shown that it accepts that field.
         """
+        shortage = await self._disk_guard.make_room()
         work_request = replace(self._work_request, slot=slot, wait=wait_seconds)
+        asks_for_no_slots = bool(shortage) and not self._takes_disk_space
+        if asks_for_no_slots:  # Then no bot starts an attempt, however old it is.
+            work_request = replace(work_request, limits=replace(work_request.limits, slots=0))
+        elif shortage:
+            work_request = replace(work_request, lacks_disk_space=True)
         answer = await self._parts.bot.call_with_retry(NEXT, work_request)
+        self._takes_disk_space = answer.takes_disk_space
+        can_say_more = asks_for_no_slots and answer.takes_disk_space
         if answer.takes_can_join and not work_request.can_join:
             self._work_request = replace(self._work_request, can_join=True)
-            if answer.job is None:
-                return await self._ask_for_work(slot, wait_seconds)
+            can_say_more = True
+        if can_say_more and answer.job is None:
+            return await self._ask_for_work(slot, wait_seconds)
+        if asks_for_no_slots:
+            answer = replace(answer, slots=self._wanted_slots, reason=_DISK_REASON)
+        if shortage and answer.reason == _DISK_REASON:
+            return replace(answer, message=shortage)
         return answer
 
     async def _retest_failed_bases(self, answer: runs.NextResult) -> bool:
         """Use the free slot to test the failed base branches of waiting repositories again. Return whether
         one is fixed.
         """
-        return not self._stopping.is_set() and await self._base_watch.retry_bases(answer.waiting)
+        if self._stopping.is_set() or self._disk_guard.lacks_room:
+            return False
+        return await self._base_watch.retry_bases(answer.waiting)
 
     async def _watch_pin_jobs(self) -> None:
         """Try the pin jobs of the profile beside the slots, so that a merge never waits for an agent to finish."""
@@ -221,7 +247,13 @@ class AgentRunner:
             self._last_idle_reason = answer.reason
             self._parts.report(RunnerEvent(event="idle", detail=answer.message))
         if is_finished:
-            self.fault_count += answer.reason in ("backoff", "paused", "stale", "stands-back")
+            self.fault_count += answer.reason in (
+                "backoff",
+                "paused",
+                "stale",
+                "stands-back",
+                _DISK_REASON,
+            )
             self._stopping.set()
 
     async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
@@ -236,7 +268,7 @@ class AgentRunner:
         result = _RUNNER_STOPPED_RESULT
         try:
             if not self._stopping.is_set():
-                result = await attempt.run()
+                result = await self._disk_guard.run_attempt(attempt)
         except Exception:
             await self._end_claim(attempt, result)
             raise
@@ -247,6 +279,7 @@ class AgentRunner:
             await self._end_claim(attempt, result)
         finally:
             self.attempts[slot] = None
+            self._attempt_ended.set()
 
     async def _end_claim(self, attempt: AttemptExecutor, result: AttemptResult) -> None:
         """Report the result of ``attempt`` to the bot. A runner that is stopping waits only a limited time for that."""
@@ -275,7 +308,8 @@ class AgentRunner:
             await asyncio.gather(*map(self._sign_off_slot, waiting or [1]))
         if self._once and self._error is None:
             await post_overdue_reports(self._parts)
-            await self._remove_old_logs_and_workspaces()
+            await self._cleaner.remove_published_workspaces()
+            await self._cleaner.remove_ended_issues_and_old_logs()
 
     async def _sign_off_slot(self, slot: int) -> None:
         """Send a last request for ``slot`` that accepts no new work, and give back an issue that the slot had
@@ -296,42 +330,24 @@ class AgentRunner:
                 self._open_slot(int(slot))
         while True:
             await post_overdue_reports(self._parts)
-            await self._remove_old_logs_and_workspaces()
+            await self._cleaner.remove_ended_issues_and_old_logs()
             await asyncio.sleep(CLEANUP_INTERVAL_SECONDS)
 
-    async def _remove_old_logs_and_workspaces(self) -> None:
-        """Remove old logs, and the workspaces of issues that have ended.
+    async def _keep_removing_published_workspaces(self) -> None:
+        """Remove published workspaces beside the slots: at the start, after each attempt, and regularly."""
+        while True:
+            with suppress(TimeoutError):
+                await wait_for(self._wait_for_agents_to_start(), MAX_REMOVAL_DELAY_SECONDS)
+            self._attempt_ended.clear()
+            await self._cleaner.remove_published_workspaces()
+            with suppress(TimeoutError):
+                await wait_for(self._attempt_ended.wait(), CLEANUP_INTERVAL_SECONDS)
 
-        GitHub must confirm that an issue has ended, since its workspace may belong to another bot.
-        """
-        parts = self._parts
-        try:
-            parts.folder.remove_old_logs()
-            workspaces = {
-                str(kept_workspace.ref): kept_workspace
-                for kept_workspace in await asyncio.to_thread(parts.workspaces.list_stored)
-            }
-            items = tuple(workspaces.keys() - self._items_still_open)[:_MAX_WORKSPACES_PER_CLEANUP]
-            ended = (await parts.bot.call(LIST, runs.List(items))).ended if items else ()
-        except (Outage, OSError) as error:
-            self._report_notice(f"Old workspaces were not removed: {error}")
-            return
-        for item in ended:
-            files = parts.folder.get_issue_files(item)
-            workspace = workspaces[item]
-            try:
-                if not await parts.pulls.has_issue_ended(workspace.ref):
-                    self._items_still_open.add(item)
-                elif lock := files.try_lock():
-                    with closing(lock):
-                        await workspace.remove()
-                        files.remove()
-                    if workspace.set_aside_location:
-                        self._report_notice(
-                            f"Unpublished work on {item} is kept in {workspace.set_aside_location}"
-                        )
-            except (Outage, OSError) as error:
-                self._report_notice(f"The workspace of {item} was not removed: {error}")
+    async def _wait_for_agents_to_start(self) -> None:
+        while self._slots_awaiting_answer or any(  # noqa: ASYNC110 nothing signals a stage
+            attempt and attempt.claim.stage == "prepare" for attempt in self.attempts.values()
+        ):
+            await asyncio.sleep(0.05)
 
     def _report_connection_change(self, outage: Outage | None) -> None:
         self._report_notice(f"{outage}. Trying again." if outage else "ecos answers again.")

@@ -66,7 +66,8 @@ async def test_diff_and_tests_rather_than_agent_exit_code_decide_if_a_pull_reque
     assert list_attempt_endings(runner, idle) == ["no-change", "crashed", "pull-request"]
     assert list_attempt_endings(runner, sloppy) == ["tests-failed", "pull-request"]
     assert "> FAILED a" in lab.scripts.starts(sloppy)[1].prompt
-    assert len(find_workspace_files(lab, "kept")) == 1
+    (pull,) = lab.pulls()[sloppy]
+    assert "kept" in lab.stage.world.store.commits[pull.branch.head].files
 
 
 @pytest.mark.long

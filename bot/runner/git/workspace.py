@@ -32,7 +32,7 @@ from bot.runner.git.check import (
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
-from bot.runner.git.litter import find_source_files
+from bot.runner.git.litter import find_litter, find_source_files
 from bot.runner.git.program import Git, GitFailed, sanitize_message
 from bot.runner.git.push_errors import (
     ContentRefused,
@@ -102,6 +102,7 @@ class Workspace:
         was none.
         """
         self._record_file = self._path_stem.with_suffix(".json")
+        self._trash_folder = self._path_stem.with_suffix(".old")
         self._load_record()
 
     @property
@@ -636,6 +637,54 @@ class Workspace:
                 f"Review it in {self.path}, and push it yourself: {command}"
             )
 
+    def was_renamed(self) -> bool:
+        """Return whether an attempt has meanwhile taken the workspace under a new name of its repository."""
+        stored_record = read_record(self._record_file)
+        return stored_record is not None and stored_record.ref != self.ref
+
+    async def remove_published_files(self) -> None:
+        """Remove the working tree and its siblings. The record stays, so :meth:`prepare` brings them back.
+
+        A tree that may have anything that GitHub lacks stays, and loses only packages, caches and siblings.
+        """
+        async with self._run_locked_step("remove the workspace of") as git:
+            await asyncio.to_thread(remove_tree, self._trash_folder)
+            if self.path.exists():
+                tree = await self._sync_tree_and_record(git)
+                ignored = await tree.list_untracked("--ignored")
+                if await self._may_have_unpublished_work(tree, ignored):
+                    await self._remove_set_up_while_locked(git)
+                    for path in find_litter(ignored):
+                        await asyncio.to_thread(remove_tree, self.path / path)
+                    return
+            await self._remove_folders()
+
+    async def _may_have_unpublished_work(self, tree: WorkingTree, ignored: Sequence[str]) -> bool:
+        record = self._record
+        start = record.start or record.pushed
+        if not record.pushed or record.sent or record.conflicts or record.had_conflicts:
+            return True
+        # The runner never looks into a submodule, so it cannot tell whether one was edited.
+        if tree.uncommittable_paths or tree.has_other_work() or record.submodule_heads:
+            return True
+        if find_source_files(self.path, {*ignored}.difference(record.installed)):
+            return True
+        return start != record.commit and bool(
+            await read_diff(self._clone.git, start, record.commit)
+        )
+
+    async def remove_set_up_files(self) -> None:
+        """Remove the siblings and what the set-up has installed. The next attempt sets up again."""
+        async with self._run_locked_step("remove the packages of") as git:
+            if self.path.exists():
+                await self._remove_set_up_while_locked(git)
+
+    async def _remove_set_up_while_locked(self, git: Git) -> None:
+        self._record.set_up = False
+        self._save_record(busy=self._record.busy)
+        await self._remove_installed_files(git)
+        await asyncio.to_thread(self._work_folder.remove_copies)
+
     async def remove(self) -> None:
         """Remove the workspace. Unpublished work stays on this machine, and ``set_aside_location`` says where."""
         async with self._run_locked_step("remove the workspace of") as git:
@@ -643,8 +692,7 @@ class Workspace:
                 await self._remove_while_locked(git)
 
     async def _remove_while_locked(self, git: Git) -> None:
-        trash = self._path_stem.with_suffix(".old")
-        await asyncio.to_thread(remove_tree, trash)
+        await asyncio.to_thread(remove_tree, self._trash_folder)
         if self.path.exists():
             tree = await self._sync_tree_and_record(git)
             if tree.has_other_work():
@@ -653,15 +701,18 @@ class Workspace:
                 self.set_aside_location = str(
                     self._path_stem.with_suffix(f".kept-{secrets.token_hex(4)}")
                 )
-            # Rename it first, since a half-deleted tree would look like the agent's work.
-            replace_file(
-                self.path, Path(self.set_aside_location) if tree.uncommittable_paths else trash
-            )
-            await asyncio.to_thread(remove_tree, trash)
-        await asyncio.to_thread(self._work_folder.remove)
-        # A runner that was killed during the tests has left their checkout.
-        await asyncio.to_thread(WorkFolder(self._clone, name_test_checkout(self.ref.number)).remove)
+                replace_file(self.path, Path(self.set_aside_location))
+        await self._remove_folders()
         if ref := await self._clone.archive_branch(self._record):
             self.set_aside_location = self.set_aside_location or f"{ref} of {self._clone.path}"
         remove_file(self._record_file)
         self._record = WorkspaceRecord(self.ref, self._record.remote, self.branch)
+
+    async def _remove_folders(self) -> None:
+        if self.path.exists():
+            # Rename it first, since a half-deleted tree would look like the agent's work.
+            await asyncio.to_thread(replace_file, self.path, self._trash_folder)
+        await asyncio.to_thread(self._work_folder.remove)
+        await asyncio.to_thread(remove_tree, self._trash_folder)
+        # A runner that was killed during the tests has left their checkout.
+        await asyncio.to_thread(WorkFolder(self._clone, name_test_checkout(self.ref.number)).remove)

@@ -1,6 +1,7 @@
 """Finds the workspace of an issue, and the clone of a repository."""
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from bot.errors import Outage
@@ -15,6 +16,9 @@ from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.workspace import Workspace
 from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.vocabulary import IssueRef
+
+_WORKSPACE_FOLDER_PATTERN = re.compile(r"w?([0-9]+)(?:\.old)?")
+"""Matches the folder of a workspace, that of an earlier version of ecos, and one that is half removed."""
 
 
 class WorkspaceStore:
@@ -55,7 +59,19 @@ class WorkspaceStore:
 
     def list_stored(self) -> list[Workspace]:
         """List the workspaces that have a record on this machine."""
-        records = map(read_record, sorted(self._folder.glob("[0-9]*/[0-9]*.json")))
+        return self._open_from_files(self._folder.glob("[0-9]*/[0-9]*.json"))
+
+    def list_with_files(self) -> list[Workspace]:
+        """List the workspaces of which more than the record is left."""
+        record_files = {
+            path.with_name(f"{match[1]}.json")
+            for path in self._folder.glob("[0-9]*/*/")
+            if (match := _WORKSPACE_FOLDER_PATTERN.fullmatch(path.name))
+        }
+        return self._open_from_files(record_files)
+
+    def _open_from_files(self, record_files: Iterable[Path]) -> list[Workspace]:
+        records = map(read_record, sorted(record_files))
         return [self._open_from_record(record, PublishRules()) for record in records if record]
 
     def _open_from_record(
