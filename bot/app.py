@@ -425,6 +425,7 @@ class Bot:
         self.messaging.on_entry_folded(before, after, payload)
         self.claims.on_entry_folded(before, after, payload)
         self.runs.on_entry_folded(payload)
+        self.runs.reports.on_entry_folded(payload)
         self.sessions.handle_folded_entry(before, after, payload)
 
     def close_files(self) -> None:

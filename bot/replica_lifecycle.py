@@ -12,6 +12,7 @@ from bot.api.shared_socket import SharedSocket
 from bot.app import Bot, OpenedResources, ReplicaAdapters, ReplicaTimeouts
 from bot.config.dashboard import derive_dashboard_key
 from bot.config.folder import (
+    get_agent_output_path,
     get_bot_address_path,
     get_dashboard_address_path,
     make_data_folder,
@@ -96,6 +97,7 @@ async def run_replica(
         stack.push_async_callback(bot.crews.close)
         stack.push_async_callback(bot.planner.close)
         if group is None:
+            bot.runs.reports.save_outputs_in(get_agent_output_path(settings.data_dir), wall_clock())
             await bot.take_leadership()
         bot.messaging.start(bot.performers, settings.local_queues, sessions=bot.sessions)
         stack.push_async_callback(bot.messaging.close)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from urllib.parse import urlsplit
 
+from bot.config.dashboard_memory import DashboardMemory
 from bot.config.host import validate_listen_host
 from bot.config.values import parse_whole_number, quote_unless_secret, validate_http_url
 from bot.errors import Misconfigured
@@ -45,6 +46,8 @@ class DashboardSettings:
     open: AnonymousAccess = AnonymousAccess.NO
     key: str = field(default="", repr=False)
     """The operator's key from :func:`derive_dashboard_key`. It is set when the bot starts."""
+    memory: DashboardMemory | None = None
+    """What lets sign-ins outlast a restart. Only ``ecos up`` has it."""
 
     @property
     def accepts_key(self) -> bool:

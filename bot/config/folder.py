@@ -62,6 +62,16 @@ def get_dashboard_address_path(folder: Path) -> Path:
     return folder / "dashboard.address"
 
 
+def get_dashboard_memory_path(folder: Path) -> Path:
+    """Return the path of the file with the port and the cookies' secret of the dashboard of `ecos up`."""
+    return folder / "dashboard.json"
+
+
+def get_agent_output_path(folder: Path) -> Path:
+    """Return the path of the folder with the end of each run's output, which the dashboard shows."""
+    return folder / "agent-output"
+
+
 def get_settings_path(folder: Path) -> Path:
     """Return the path of the settings file that `ecos setup` writes."""
     return folder / "ecos.env"
@@ -101,6 +111,7 @@ def list_private_files(folder: Path) -> list[Path]:
         get_token_hashes_path,
         get_bot_address_path,
         get_dashboard_address_path,
+        get_dashboard_memory_path,
         get_settings_path,
     )
     other_paths = (get_path(folder) for get_path in file_getters)

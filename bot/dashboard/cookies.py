@@ -13,11 +13,14 @@ from typing import Any
 from starlette.requests import Request
 from starlette.responses import Response
 
+from bot.config.dashboard_memory import DashboardMemory
 from bot.record.snapshots import Actor
 from bot.vocabulary import Instant
 
 COOKIE_LIFETIME_SECONDS = {"user": 12 * 3600, "local": 12 * 3600, "sign-in": 600, "done": 30}
 """The lifetime of each kind of cookie. ``local`` is like ``user``, but is only sent below ``SignedCookies.prefix``."""
+REMEMBERED_SIGN_IN_SECONDS = 30 * 86_400
+"""How long a sign-in lasts on a dashboard that also remembers sign-outs over a restart."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,11 +42,21 @@ def is_equal_constant_time(first: str, second: str) -> bool:
 class SignedCookies:
     """Creates, verifies and deletes the dashboard's signed cookies."""
 
-    def __init__(self, key: bytes, now: Callable[[], Instant], secure: bool) -> None:
+    def __init__(
+        self,
+        key: bytes,
+        now: Callable[[], Instant],
+        secure: bool,
+        memory: DashboardMemory | None = None,
+    ) -> None:
         self._key = key
         self._now = now
         self._secure = secure
-        self._revoked_until: dict[str, int] = {}
+        self._memory = memory
+        self._revoked_until = memory.saved.revoked_until if memory else {}
+        self._lifetime_seconds = dict(COOKIE_LIFETIME_SECONDS)
+        if memory:
+            self._lifetime_seconds |= dict.fromkeys(("user", "local"), REMEMBERED_SIGN_IN_SECONDS)
         self.prefix = f"/{hmac.digest(key, b'path prefix', 'sha256').hex()[:32]}"
         """The secret path prefix below which the ``local`` cookie is sent; see ``prefix.py``."""
 
@@ -62,7 +75,7 @@ class SignedCookies:
     def build_signed_value(self, kind: str, *values: object) -> str:
         """Return a signed cookie value that holds ``values`` and expires after the lifetime of ``kind``."""
         text = encode_base64url(
-            json.dumps([self._now() + COOKIE_LIFETIME_SECONDS[kind] * 1000, *values]).encode()
+            json.dumps([self._now() + self._lifetime_seconds[kind] * 1000, *values]).encode()
         )
         return f"{text}.{self.sign(kind, text)}"
 
@@ -78,7 +91,7 @@ class SignedCookies:
         """Set the cookie of this ``kind`` on ``response``, and return the response. An empty ``value``
         deletes the cookie.
         """
-        age = COOKIE_LIFETIME_SECONDS[kind] if value else 0
+        age = self._lifetime_seconds[kind] if value else 0
         path = f"{self.prefix}/" if kind == "local" else "/"
         response.set_cookie(
             self.get_cookie_name(kind), value, age, path=path, secure=self._secure, httponly=True
@@ -100,9 +113,12 @@ class SignedCookies:
         return self.sign("csrf", session_id)
 
     def revoke_session(self, session: SignInSession) -> None:
-        """Revoke a sign-in: from now on, this process refuses copies of its cookie."""
+        """Revoke a sign-in: from now on, this dashboard refuses copies of its cookie."""
         now = self._now()
         self._revoked_until = {
             session_id: until for session_id, until in self._revoked_until.items() if until > now
         }
-        self._revoked_until[session.id] = now + COOKIE_LIFETIME_SECONDS["user"] * 1000
+        self._revoked_until[session.id] = now + self._lifetime_seconds["user"] * 1000
+        if self._memory:
+            self._memory.saved.revoked_until = self._revoked_until
+            self._memory.save()

@@ -82,9 +82,11 @@ def derive_cookie_key(settings: Settings) -> bytes:
 
     Whoever has only the client secret must not be able to sign cookies. With a user's token there is no
     private key, so the result is random, and sign-ins end with the process. A sign-in that began with the
-    operator's key ends with that key.
+    operator's key ends with that key. Only a dashboard with a memory keeps such sign-ins over a restart.
     """
     assert settings.dashboard is not None
+    if settings.dashboard.key and (memory := settings.dashboard.memory):
+        return hmac.digest(memory.saved.secret.encode(), b"dashboard", "sha256")
     private_key = "".join(settings.private_key.split()).encode()
     if settings.pbft is not None:  # a replica lacks the App's key
         private_key = settings.pbft.key

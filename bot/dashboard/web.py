@@ -120,7 +120,9 @@ class Dashboard:
         self.parts = parts
         self.pages = list_all_pages()
         secure = settings.url.startswith("https:")
-        self.cookies = SignedCookies(key, parts.now, secure)
+        self.cookies = SignedCookies(
+            key, parts.now, secure, settings.memory if settings.key else None
+        )
         self.viewers = ViewerFactory(settings, parts)
         self.live = LiveUpdates(parts)
         self._turn_lock = asyncio.Lock()

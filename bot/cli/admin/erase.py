@@ -12,6 +12,8 @@ from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.loopback import send_operator_request
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import confirm_erasure, json_option, pass_environment
+from bot.config.folder import get_agent_output_path
+from bot.config.variables import get_data_dir
 from bot.errors import Outage, UserMistake
 from bot.features.sessions import operations
 from bot.log.history import HistoryReader
@@ -25,6 +27,7 @@ from bot.record.text import Place
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.fold.erasing import list_dependent_crew_places
 from bot.state.model import State
+from bot.system.files import remove_tree
 from bot.text.escape import quote_as_code
 from bot.vocabulary import TextId
 
@@ -133,6 +136,8 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
             environment,
             {"erase": selection.texts[start : start + MAX_TEXTS_PER_REQUEST], "why": why},
         )
+    # Any agent may have repeated the texts.
+    remove_tree(get_agent_output_path(get_data_dir(environment)))
     print_safe_text(f"{len(selection.texts)} texts erased.")
     erase_sessions(environment, selection.sessions)
     show_result(result)

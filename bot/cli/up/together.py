@@ -14,11 +14,14 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
+from bot.cli.up.dashboard import restore_dashboard
+from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.cli.up.pins import PinJobWorker
 from bot.cli.up.preflight import LazyMachine
-from bot.config.folder import get_dashboard_address_path
+from bot.config.dashboard_memory import DashboardMemory
+from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
 from bot.crews.install_check import check_crewai
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -37,13 +40,25 @@ _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
 def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
-    """Run the bot, the dashboard and the runner until Ctrl-C. Where the user has chosen no port, a free one is used."""
+    """Run the bot, the dashboard and the runner until Ctrl-C. After a full disk, they start again."""
     configure_logs_for_person(terminal.redaction, STANDING_BACK_MESSAGE)
     environment = terminal.load_settings()
     ports = {name: environment.get(name, "").strip() or "0" for name in _PORT_VARIABLES}
     settings = prepare_settings({**environment, **ports, "ECOS_POLL": "yes"}, None)
-    with asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(_run_until_stopped(terminal, settings, agent, in_browser=in_browser))
+    memory = DashboardMemory(get_dashboard_memory_path(settings.data_dir))
+    should_start = True
+    while should_start:
+        restored = restore_dashboard(settings, memory)
+        try:
+            with asyncio.Runner(loop_factory=new_event_loop) as runner:
+                runner.run(_run_until_stopped(terminal, restored, agent, in_browser=in_browser))
+            break
+        except Exception as error:  # Each part that writes reports a full disk in its own way.
+            if not is_caused_by_full_disk(error, settings.data_dir):
+                raise
+        in_browser = False
+        with asyncio.Runner(loop_factory=new_event_loop) as runner:
+            should_start = runner.run(wait_for_room(settings.data_dir))
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
 
 
@@ -56,6 +71,8 @@ async def _run_until_stopped(
         replica.bot.preflight.machine = machine
         address = _format_sign_in_url(replica)
         write_private_file(address_file, f"{address}\n")
+        if settings.dashboard and settings.dashboard.memory:
+            settings.dashboard.memory.save()
         show_dashboard(address, in_browser=in_browser)
         print_safe_text("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor

@@ -239,8 +239,7 @@ async def _show_run(viewer: Viewer, request: Request) -> PageData:
     if item not in AGENT_RUNS.of(viewer.audience.state):
         raise NotFound(message("No runner has worked on this issue."))
     may_write = await viewer.has_permission(Permission.WRITE, item.repo)
-    report = parts.reports.get(item)
-    output = (report.output if report else "") if may_write else None
+    output = parts.reports.read_output(item) if may_write else None
     return await describe_run(viewer, parts, item) | {"output": output}
 
 

@@ -1,12 +1,17 @@
 """Keeps the latest progress report that a runner sent for each issue.
 
-Reports contain the output of agents, so they stay in memory and never enter the log.
+Reports contain the output of agents, so they never enter the log.
 """
 
+from pathlib import Path
+
 from bot.bounded_cache import BoundedCache
+from bot.features.runs.service.saved_outputs import SavedOutputs
 from bot.frozen import dataclass
+from bot.record.payload import Payload, TextsErased
+from bot.record.text import CREW_COMMENT_ID
 from bot.text.fingerprints import Fingerprint
-from bot.vocabulary import IssueId
+from bot.vocabulary import Instant, IssueId
 
 MAX_STORED_REPORTS = 1_000
 """The number of issues whose latest report is kept."""
@@ -32,8 +37,26 @@ class ReportStore:
 
     def __init__(self) -> None:
         self._latest_by_issue = BoundedCache[IssueId, Report](MAX_STORED_REPORTS)
+        self._saved_outputs: SavedOutputs | None = None
         self.change_count = 0
         """A counter that grows whenever a report differs from the previous one for its issue."""
+
+    def save_outputs_in(self, folder: Path, now: Instant) -> None:
+        """Keep the output of each report in ``folder`` too, from now on."""
+        self._saved_outputs = SavedOutputs(folder)
+        self._saved_outputs.remove_old(now)
+
+    def read_output(self, item: IssueId) -> str:
+        """Return the output of the latest report on ``item``, which may have come before a restart."""
+        if report := self.get(item):
+            return report.output
+        return self._saved_outputs.read(item) if self._saved_outputs else ""
+
+    def on_entry_folded(self, payload: Payload | None) -> None:
+        """Erase saved output together with the texts of its issue."""
+        place = payload.place if isinstance(payload, TextsErased) else None
+        if self._saved_outputs and place and place.comment != CREW_COMMENT_ID:
+            self._saved_outputs.erase(place)
 
     def get(self, item: IssueId) -> Report | None:
         return self._latest_by_issue.get(item)
@@ -43,5 +66,8 @@ class ReportStore:
         return report.fingerprints if report else ()
 
     def put(self, report: Report) -> None:
-        self.change_count += self._latest_by_issue.pop(report.item) != report
+        previous = self._latest_by_issue.pop(report.item)
+        if self._saved_outputs and report.output != (previous.output if previous else ""):
+            self._saved_outputs.write(report.item, report.output)
+        self.change_count += previous != report
         self._latest_by_issue.put(report.item, report)
