@@ -11,8 +11,11 @@ _INTENDED_ESCAPE_PATTERN = re.compile(r"\\[\\\"]")
 _DOUBLED_BACKSLASH = "\0"
 """The character that stands in for a backslash that was written twice."""
 _WORD_START = r"""(?:^|[\s='"])"""
-_PATH_ROOT = rf"{_WORD_START}(?:[A-Za-z]:|%\w+%|{_DOUBLED_BACKSLASH}[\w.-]{{2,}})"
-"""Matches the start of an absolute Windows path: a drive, a variable of cmd, or a server."""
+_NAMED_ROOT = rf"(?:%\w+%|{_DOUBLED_BACKSLASH}[\w.-]{{2,}})"
+"""Matches a variable of cmd, or a server."""
+_ROOT = rf"(?:[C-Zc-z]:|{_NAMED_ROOT})"
+"""Matches the start of an absolute Windows path. A and B are the drives of floppy disks, and far more often labels."""
+_PATH_ROOT = _WORD_START + _ROOT
 _CERTAIN_PATH_PATTERN = re.compile(rf"(?:{_PATH_ROOT}|{_WORD_START}\.\.?)\\[^nrt\s]")
 _RELATIVE_PATH = r"""^[^\\'"]*[\w*}~](?:\\n[\w.-]+)*\\(?:[abefrtv0_LNP]\w|x64|x86)"""
 """Matches an escape inside a word, which suggests a relative path.
@@ -23,7 +26,13 @@ _CONTROL_CHARACTERS = re.compile("[\0-\x1f\x7f-\x9f\u2028\u2029]")
 _LIKELY_PATH_PATTERN = re.compile(
     "|".join(
         (
-            rf"{_PATH_ROOT}\\\w\w",  # C:\nodejs
+            rf"{_PATH_ROOT}\\[^n\W]\w",  # type C:\temp
+            # A line of a prompt or script may end like a drive, as in "plan C:" or "if x:".
+            rf"^(?:\S*=)?{_ROOT}\\n\w\S*$",  # --out=Z:\new
+            r"(?:^|=|(?:\bcd|(?<!\S)--?\w[\w-]*) )['\"]?[C-Hc-h]:\\n\w",  # cd C:\new folder
+            rf"{_PATH_ROOT}(?:\\n[\w.-]+)+\\(?!r\\n)[^n]",  # run C:\nodejs\bin
+            rf"{_WORD_START}[C-H]:(?:\\n[\w-]+)+\.\w",  # type C:\notes.txt
+            rf"{_WORD_START}{_NAMED_ROOT}\\n\w",  # dir %APPDATA%\npm
             r"^\.\.?\\\w\w",  # .\new.cmd
             rf"{_WORD_START}\.\.?\\[^n\W]\w",  # node .\test.js, but not: pip install .\npytest
             _RELATIVE_PATH,  # src\tests

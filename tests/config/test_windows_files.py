@@ -19,6 +19,13 @@ PATHS = [
     r"C:\Program Files\nodejs\npx.cmd",
     r"C:\Users\nora\x",
     r"C:\new",
+    r"C:\new folder",
+    r"--out=Z:\new",
+    r"cd C:\new",
+    r"tool --out D:\new",
+    r"type C:\notes.txt",
+    r"start Z:\nodejs\bin",
+    r"dir %APPDATA%\npm",
     r"c:\x64\tool",
     "C:\\tools\\",
     r"--config=D:\temp",
@@ -68,6 +75,13 @@ SCRIPTS = [
     "lint\n\ttest",
     "lint\r\ntest",
     "café",
+    "Follow plan A:\nbe brief",
+    "Follow plan C:\nbe brief",
+    "Option D:\ntest\nnothing else",
+    "Plan B:\trun the tests",
+    "Q:\nwhat now?\nA:\nnothing",
+    "A:\nyes",
+    "if x:\npass",
 ]
 
 
