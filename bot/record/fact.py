@@ -177,6 +177,8 @@ class PlanEntry:
     An entry that has no checkbox, no ``items`` and nothing ``unresolved`` is a goal, or a ``step``.
     """
 
+    OMITS_DEFAULTS = True  # so that the longest checklist fits into one decision
+
     start: int
     ticked: bool | None = None
     """Whether the entry's checkbox is ticked; ``None`` if it has no checkbox."""

@@ -16,6 +16,11 @@ MAX_PLAN_CHARS = 45_000
 additions.
 """
 MAX_PLAN_LINES = 1_500
+MAX_OUTLINE_SIZE = 4_000
+"""The maximum number of entries, references to items, and sides of orderings in a plan.
+
+Each takes about 50 bytes of a decision. A nested entry repeats the dependencies of the entry above it.
+"""
 KEPT_HEAD_CHARS = 3_000
 """The number of characters at the file's beginning that always stay, since its purpose, status and
 dependencies are there.
@@ -41,7 +46,19 @@ class _MarkdownBlock:
 def fits_in_issue(text: str) -> bool:
     """Return whether ``text`` is short enough for an issue, and for ecos to read all of it."""
     is_small = len(text) <= MAX_PLAN_CHARS and text.count("\n") < MAX_PLAN_LINES
-    return is_small and parse_markdown(text).read_to == len(text)
+    return is_small and parse_markdown(text).read_to == len(text) and _fits_in_decision(text)
+
+
+def _fits_in_decision(text: str) -> bool:
+    """Return whether the log can store the outline of ``text`` in one decision."""
+    outline = read_outline(parse_markdown(text), build_grammar_settings())
+    size = len(outline.entries) + len(outline.criteria)
+    for entry in outline.entries:
+        size += sum(map(len, (entry.mentions, entry.requires, *entry.alternatives)))
+    for ordering in outline.order:
+        nodes = (*ordering.earlier, *ordering.later)
+        size += 2 + sum(not isinstance(node, int) for node in nodes)
+    return size <= MAX_OUTLINE_SIZE
 
 
 def reduce_to_outline(text: str) -> str:
@@ -67,10 +84,14 @@ def reduce_to_outline(text: str) -> str:
 
 
 def cut_to_fit(text: str) -> str:
-    """Return as many whole lines from the beginning of ``text`` as fit."""
+    """Return about as many whole lines from the beginning of ``text`` as fit."""
     text = "\n".join(text.split("\n")[:MAX_PLAN_LINES])
     end = min(parse_markdown(text).read_to, MAX_PLAN_CHARS)
-    return text if end == len(text) else text[:end].rpartition("\n")[0]
+    if end < len(text):
+        text = text[:end].rpartition("\n")[0]
+    while not _fits_in_decision(text):
+        text = text[: len(text) * 4 // 5].rpartition("\n")[0]
+    return text
 
 
 def _list_blocks(text: str) -> Iterator[_MarkdownBlock]:
