@@ -15,6 +15,7 @@ from bot.record.leaving import LeaveThreadRequested
 from bot.record.message import Message
 from bot.record.payload import Received
 from bot.state.feature_tables.agents import find_agent_by_name, find_consenting_user
+from bot.state.feature_tables.attempts import is_claimed_by_runner
 from bot.state.feature_tables.claims import (
     CLAIMS,
     TERMINAL_HOLDER,
@@ -26,6 +27,7 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.repairs import has_unrepaired_cause
 from bot.state.feature_tables.silence import get_silence_end
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import DAY, Duration, Instant, IssueId
@@ -94,6 +96,9 @@ def list_automatic_changes(due: ClaimDue, state: State, now: Instant) -> tuple[F
         return (ClaimEnded(item, End.CLOSED),)
     if not _is_holder_registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)
+    if is_standing_back(state) and _is_connected_agent_at_work(item, claim, state):
+        # The other installation does not know this claim, and gives the issue to an agent of its own.
+        return (ClaimEnded(item, End.REMOVED),)
     if claim.is_repairing and any(
         closer == claim.pull and has_unrepaired_cause(closer, state)
         for closer in find_closing_items(item, state)
@@ -105,6 +110,12 @@ def list_automatic_changes(due: ClaimDue, state: State, now: Instant) -> tuple[F
     if claim.pull is not None:
         return _list_changes_after_review(item, claim.holder, claim.pull, state)
     return _list_timeout_changes(due, claim, now)
+
+
+def _is_connected_agent_at_work(item: IssueId, claim: Claim, state: State) -> bool:
+    """Return whether an agent that connects by itself works under ``claim``. A runner stops its own agents."""
+    is_agent = bool(claim.holder.agent) and claim.holder != TERMINAL_HOLDER
+    return is_agent and claim.expires_at is not None and not is_claimed_by_runner(item, state)
 
 
 def _list_timeout_changes(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:

@@ -65,7 +65,7 @@ class End(StrEnum):
     ASSIGNED = "assigned"
     """Somebody was assigned to the issue on GitHub."""
     REMOVED = "removed"
-    """Somebody other than the holder released the claim, or the holder's agent was removed."""
+    """Somebody other than the holder released the claim, the holder's agent was removed, or ecos stands back."""
 
 
 @kind("item-claimed")

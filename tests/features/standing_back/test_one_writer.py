@@ -4,7 +4,7 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.features.awareness.needs import describe_entry, list_needs
-from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done
+from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done, Note
 from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
@@ -14,6 +14,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AgentAttemptEnding
 from bot.record.observed import LATE_COMMAND_AGE
 from bot.record.payload import Received
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.standing_back import (
     KEPT_ANSWERS,
     STANDING_BACK_MESSAGE,
@@ -302,6 +303,23 @@ def test_standby_installation_refuses_agent_calls_that_would_write_to_github():
     for call in (Done(harness.issue, token), Ask(harness.issue, "Which?"), Discovered("A fault")):
         with pytest.raises(UserMistake, match="ecos takeover"):
             harness.call("ada", call)
+
+
+def test_standby_installation_ends_the_claim_of_a_connected_agent_and_says_why():
+    harness = RunHarness()
+    token = harness.call("ada", Claim(harness.issue))["token"]
+    harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
+    harness.settle()
+
+    assert not CLAIMS.of(harness.state)
+    for call in (Note(harness.issue, "Half done.", token=token), Claim(harness.issue, token=token)):
+        answer = harness.call("ada", call)
+        assert (answer["ok"], answer["next"]) == (False, None)
+        assert STANDING_BACK_MESSAGE in answer["message"]
+
+    take_over(harness)
+    harness.settle()
+    assert harness.call("ada", Claim(harness.issue))["ok"]
 
 
 def test_takeover_answers_only_commands_that_the_other_installation_left_unanswered():

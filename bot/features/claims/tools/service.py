@@ -65,7 +65,11 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.holds import find_unsettled_question, list_excess_release_times
 from bot.state.feature_tables.repairs import list_flaw_names, list_repair_causes
-from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.feature_tables.standing_back import (
+    STANDING_BACK_MESSAGE,
+    is_standing_back,
+    require_not_standing_back,
+)
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.ranking import ItemFilter
@@ -432,12 +436,15 @@ class ClaimTools:
             WorkRefusalReason.BLOCKED,
             WorkRefusalReason.NOT_READY,
         )
+        hint = ""
+        if is_standing_back(caller.state):
+            needs_other_work = False
+            hint = f" Stop your work, and tell the operator: {STANDING_BACK_MESSAGE}."
         best = (
             self.backlog.find_best_issue(caller, None, ItemFilter(caller.works))
             if needs_other_work
             else None
         )
-        hint = ""
         if needs_other_work and message.item in list_agent_claims(
             caller.holder.agent, caller.state
         ):
