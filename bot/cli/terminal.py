@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
 import click
 
 from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
-from bot.cli.client.running_demo import redirect_to_demo
+from bot.cli.client.running_demo import COMMANDS_PREFERRING_SCAN, redirect_to_demo
 from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file, read_settings_file
@@ -67,7 +67,9 @@ class Terminal:
         """Add the user's installation to the environment, unless ``command`` is to make a folder of its own."""
         if command in COMMANDS_WITH_OWN_FOLDER:
             return
-        extended_environment = add_installation_to_environment(self.environment)
+        extended_environment = add_installation_to_environment(
+            self.environment, may_read_scan=command in COMMANDS_PREFERRING_SCAN
+        )
         if command != "serve" or not _describes_other_bot(extended_environment):
             self.environment = normalize_environment(extended_environment)
 

@@ -96,6 +96,22 @@ def find_ledger_to_read(folder: Path) -> Path:
         return get_ledger_path(folder)
 
 
+def is_folder_of_server(folder: Path) -> bool:
+    """Return whether ``folder`` is the data folder of a server, and not just of a scan.
+
+    A scan writes a ``.gitignore`` beside its ledger. A ledger without one, such as a restored backup, counts
+    as a server's. So does a folder that cannot be read.
+    """
+    try:
+        paths = {*folder.iterdir()}
+    except OSError as error:
+        return not isinstance(error, FileNotFoundError)
+    getters = (get_settings_path, get_app_key_path, get_operator_token_path, get_local_group_path)
+    if any(get_path(folder) in paths for get_path in getters):
+        return True
+    return get_ledger_path(folder) in paths and folder / ".gitignore" not in paths
+
+
 def list_private_files(folder: Path) -> list[Path]:
     """List the existing files that ecos keeps in ``folder``, including the databases of a local group's members."""
     database_getters = (

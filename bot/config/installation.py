@@ -8,7 +8,12 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.config.folder import get_settings_path
+from bot.config.folder import (
+    get_bot_address_path,
+    get_ledger_path,
+    get_settings_path,
+    is_folder_of_server,
+)
 from bot.config.plain_text import read_text
 from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Misconfigured
@@ -74,16 +79,32 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
     return folder if is_usable else None
 
 
-def add_installation_to_environment(environment: Mapping[str, str]) -> Mapping[str, str]:
+def add_installation_to_environment(
+    environment: Mapping[str, str], *, may_read_scan: bool = False
+) -> Mapping[str, str]:
     """Return ``environment`` with the remembered installation as ``ECOS_DATA_DIR``.
 
     It is returned unchanged if a variable overrules the installation, or if the current folder has a data
-    folder.
+    folder other than a scan's. With ``may_read_scan``, a scan that was made after the bot stopped counts too.
     """
-    if is_installation_overruled(environment) or os.path.lexists(DEFAULT_DATA_DIR):
+    folder = None if is_installation_overruled(environment) else find_installation(environment)
+    if folder is None:
         return environment
-    folder = find_installation(environment)
-    return environment if folder is None else {**environment, "ECOS_DATA_DIR": str(folder)}
+    local_folder = Path(DEFAULT_DATA_DIR)
+    if os.path.lexists(local_folder):
+        is_scan = not is_folder_of_server(local_folder) and get_ledger_path(local_folder).exists()
+        if not is_scan or (may_read_scan and _has_stopped_before_scan(folder, local_folder)):
+            return environment
+    return {**environment, "ECOS_DATA_DIR": str(folder)}
+
+
+def _has_stopped_before_scan(installation: Path, scan_folder: Path) -> bool:
+    """Return whether the bot of ``installation`` does not run, and has logged nothing since the scan."""
+    if get_bot_address_path(installation).exists():
+        return False
+    ledger = get_ledger_path(installation)
+    scanned_at = get_ledger_path(scan_folder).stat().st_mtime
+    return not ledger.exists() or ledger.stat().st_mtime < scanned_at
 
 
 def is_installation_overruled(environment: Mapping[str, str]) -> bool:

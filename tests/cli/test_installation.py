@@ -53,6 +53,28 @@ def test_environment_and_local_data_folder_override_remembered_installation(user
         remote.resolve_address(user)
 
 
+def test_scan_in_current_folder_answers_only_reports_and_only_if_bot_stopped_before_it(
+    user, folder
+):
+    Path(".ecos").mkdir()
+    Path(".ecos/.gitignore").touch()
+    Path(".ecos/ledger.sqlite").touch()
+    os.utime(folder / "ledger.sqlite", (2, 2))
+    assert (choose(user, "brief"), choose(user, "split")) == (None, str(folder))
+
+    (folder / "address").write_text("http://127.0.0.1:1\n")
+    assert choose(user, "brief") == choose(user, "split") == str(folder)
+    agent = user | {"ECOS_TOKEN": "ecos_" + "a" * 43}
+    assert remote.resolve_address(agent).url == "http://127.0.0.1:1"
+
+    (folder / "address").unlink()
+    os.utime(".ecos/ledger.sqlite", (1, 1))
+    assert choose(user, "brief") == str(folder)
+
+    write_private_file(Path(".ecos/ecos.env"), "ECOS_POLL=yes\n")
+    assert choose(user, "split") == ".ecos"
+
+
 def test_running_demo_overrides_installation_except_for_ecos_run(user, folder, tmp_path):
     with announce_demo(user, Demo(str(tmp_path), "http://127.0.0.1:1", "story")) as ready:
         ready()

@@ -14,13 +14,7 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from bot.config.folder import (
-    get_app_key_path,
-    get_ledger_path,
-    get_local_group_path,
-    get_operator_token_path,
-    get_settings_path,
-)
+from bot.config.folder import get_ledger_path, is_folder_of_server
 from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Outage
 from bot.system.files import remove_file
@@ -47,22 +41,12 @@ They run an ecos of their own or real agents, destroy or save data, or write fil
 COMMANDS_PREFERRING_SCAN = frozenset(
     ("status", "ready", "brief", "graph", "plan", "why", "context")
 )
-"""The commands that use a scan in place of the demo if the scan is newer, since its user has just been told
-to run them.
+"""The commands that use a scan in place of the demo or of a stopped bot if the scan is newer, since its user
+has just been told to run them.
 """
 DEMO_RUNNER_FOLDER = "runner"
 """The folder of a demo's runner, within the demo's data folder."""
 _LOCAL_DATA_FOLDER = Path(DEFAULT_DATA_DIR)
-_SERVER_FILE_NAMES = [
-    locate(_LOCAL_DATA_FOLDER).name
-    for locate in (
-        get_settings_path,
-        get_app_key_path,
-        get_operator_token_path,
-        get_local_group_path,
-    )
-]
-"""The names in a data folder which show that a server has been set up there."""
 _LEDGER_FILE_NAME = get_ledger_path(_LOCAL_DATA_FOLDER).name
 _READY_MARKER = b"\n"
 """The byte that a demo appends to its announcement file once its story is loaded."""
@@ -161,22 +145,7 @@ def _list_usable_demos(environment: Mapping[str, str]) -> list[_DemoAnnouncement
     if any(environment.get(name, "").strip() for name in ("ECOS_DATA_DIR", "ECOS_URL")):
         return []
     demos = _list_running_demos(environment)
-    return demos if demos and not _has_local_server() else []
-
-
-def _has_local_server() -> bool:
-    """Return whether the data folder in the current folder belongs to a server, and not just to a scan.
-
-    A scan writes a ``.gitignore`` beside its ledger. A ledger without one, such as a restored backup, counts
-    as a server's.
-    """
-    try:
-        names = {path.name for path in _LOCAL_DATA_FOLDER.iterdir()}
-    except OSError as error:
-        return not isinstance(error, FileNotFoundError)
-    return not names.isdisjoint(_SERVER_FILE_NAMES) or (
-        _LEDGER_FILE_NAME in names and ".gitignore" not in names
-    )
+    return demos if demos and not is_folder_of_server(_LOCAL_DATA_FOLDER) else []
 
 
 def _read_mtime(path: Path) -> float:

@@ -4,7 +4,12 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.config.folder import get_ledger_path, get_operator_token_path, get_settings_path
+from bot.config.folder import (
+    get_ledger_path,
+    get_operator_token_path,
+    get_settings_path,
+    is_folder_of_server,
+)
 from bot.config.installation import find_installation, get_default_data_folder, is_in_agent_run
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir, read_variables_with_defaults
@@ -36,9 +41,13 @@ def choose_data_folder(environment: Mapping[str, str]) -> Path:
 
 
 def is_hidden_by_scan(folder: Path, environment: Mapping[str, str]) -> bool:
-    """Return whether other commands would use a scan in the current folder, and not ``folder``."""
+    """Return whether other commands would use a ledger in the current folder, and not ``folder``.
+
+    They pass over a scan only if they can tell it from the data of a server.
+    """
     usual_folder = get_data_dir(environment).absolute()
-    return usual_folder != folder and get_ledger_path(usual_folder).exists()
+    has_other_ledger = usual_folder != folder and get_ledger_path(usual_folder).exists()
+    return has_other_ledger and is_folder_of_server(usual_folder)
 
 
 def is_set_up(settings: Mapping[str, str]) -> bool:
@@ -74,10 +83,7 @@ def _require_operator(environment: Mapping[str, str]) -> None:
 
 
 def _move_scan(scan_folder: Path, folder: Path) -> Path:
-    """Try to move the data of a scan to ``folder``, and return the folder that has the data afterwards.
-
-    If the data stayed, commands in the current folder would go on showing the old scan.
-    """
+    """Try to move the data of a scan to ``folder``, and return the folder that has the data afterwards."""
     refuse_git_tracked_folder(scan_folder)
     with suppress(OSError):  # such as on another drive
         has_subfolders = any(path.is_dir() for path in scan_folder.iterdir())
