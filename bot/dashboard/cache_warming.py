@@ -11,6 +11,7 @@ from bot.dashboard.past_states import PastStates
 from bot.dashboard.render import get_template_environment
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.viewers import ViewerFactory
+from bot.state.reachability import is_importing
 from bot.vocabulary import Language
 
 MIN_ITEMS_FOR_WARMING = 20_000
@@ -35,7 +36,7 @@ class CacheWarmer:
         try:
             while True:
                 state = self._parts.state
-                if len(state.items) >= MIN_ITEMS_FOR_WARMING and not state.imports:
+                if len(state.items) >= MIN_ITEMS_FOR_WARMING and not is_importing(state):
                     await past.start_spare_process()
                     await self.warm_caches()
                 self.fault = None

@@ -23,9 +23,9 @@ from bot.github.objects import (
 )
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import (
-    NO_LIST_STATUSES,
     RestIssue,
     build_repository_path,
+    has_no_list,
     parse_answer,
     require_answer,
 )
@@ -191,7 +191,7 @@ def parse_entries(
 
     An entry of another shape is left out, so that it does not hide the others.
     """
-    if require_answer(outcome, subject).status in NO_LIST_STATUSES:
+    if has_no_list(outcome, subject):
         return []
     body = (
         parse_answer(outcome, Json, subject).get(within)

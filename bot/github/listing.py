@@ -226,7 +226,7 @@ def add_since_filter(call: Call, earliest: Instant) -> Call:
 
 
 def _parse_page(outcome: Outcome, shape: type[list[T]], subject: str) -> list[T]:
-    absent = reader.require_answer(outcome, subject).status in reader.NO_LIST_STATUSES
+    absent = reader.has_no_list(outcome, subject)
     return [] if absent else reader.parse_answer(outcome, shape, subject)
 
 

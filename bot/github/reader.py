@@ -47,11 +47,12 @@ from bot.vocabulary import (
 T = TypeVar("T")
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _NEXT_PAGE_LINK = re.compile(r"<([^<>]*)>\s*;[^,]*\brel=\"?next\b")
-NO_LIST_STATUSES = frozenset({410, 451})
+_NO_LIST_STATUSES = frozenset({410, 451})
 """The statuses that mean that there is no such list.
 
-The repository has issues turned off or is withheld by law, or the issue that had the list was deleted.
+The repository has issues turned off, or the issue that had the list was deleted or is withheld by law.
 """
+BLOCKED_MESSAGE = "Repository access blocked"
 ABSENT_STATUSES = frozenset({403, 404, 410, 451})
 """The statuses that mean that something is missing, hidden, blocked, or withheld by law.
 
@@ -344,14 +345,42 @@ class NotOffered(Outage):
     """
 
 
+def is_repository_blocked(outcome: Outcome) -> bool:
+    """Return whether GitHub says that it has blocked the whole repository, which it still lists.
+
+    The status is 451 for a legal reason, and 403 for any other.
+    """
+    if not isinstance(outcome, GitHubAnswer) or outcome.status not in (403, 451):
+        return False
+    body = outcome.body if isinstance(outcome.body, dict) else {}
+    return "block" in body or body.get("message") == BLOCKED_MESSAGE
+
+
+def find_repository_in_path(call: Call) -> RepoName | None:
+    """Return the casefolded name of the repository that the path of ``call`` names, if it names one."""
+    match call.path.split("/"):
+        case ["", "repos", owner, name, *_]:
+            return RepoName(owner, name).casefold()
+        case _:
+            return None
+
+
+def has_no_list(outcome: Outcome, subject: str) -> bool:
+    """Return whether the list ``subject`` does not exist, and so counts as empty. Raises Outage."""
+    answer = require_answer(outcome, subject)
+    return answer.status in _NO_LIST_STATUSES and not is_repository_blocked(answer)
+
+
 def require_success(answer: GitHubAnswer, subject: str) -> GitHubAnswer:
-    """Return ``answer`` if its status is 200. Raises NotOffered for a 403 or 404, and Outage for any other status."""
+    """Return ``answer`` if its status is 200. Raises NotOffered for a 403, 404 or 451, and otherwise Outage."""
     if answer.status == 200:
         return answer
+    if is_repository_blocked(answer):
+        raise NotOffered(f"GitHub has blocked the repository ({answer.status})")
     # GitHub names the missing permission; the operator can grant it.
     needed_permissions = answer.headers.get("x-accepted-github-permissions")
     permission_hint = f" (the App needs {needed_permissions})" if needed_permissions else ""
-    error_type = NotOffered if answer.status in (403, 404) else Outage
+    error_type = NotOffered if answer.status in (403, 404, 451) else Outage
     raise error_type(f"GitHub answered {answer.status} when asked for {subject}{permission_hint}")
 
 

@@ -18,6 +18,9 @@ from bot.github.port import TOKEN_REFUSED_PHRASE, Call, GitHub, GitHubAnswer, No
 from bot.github.reader import (
     NotOffered,
     build_installation_repositories_call,
+    build_repository_call,
+    find_repository_in_path,
+    is_repository_blocked,
     quote_path_segment,
     read_repositories,
 )
@@ -52,6 +55,8 @@ class UserTokenGitHub:
         self._is_token_accepted = False
         self._user: Json = {}
         self._accounts: dict[InstallationId, Json] = {}
+        self._blocked: set[RepoName] = set()
+        """The casefolded names of the repositories of which GitHub last said that it has blocked them."""
 
     @property
     def login(self) -> str | None:
@@ -76,6 +81,8 @@ class UserTokenGitHub:
             if not self._is_token_accepted:
                 return NoAnswer("it is not known that the token may be used", sent=False)
         outcome = await self._github.send(call)
+        if is_repository_blocked(outcome) and (name := find_repository_in_path(call)):
+            self._blocked.add(name)
         if _requires_sso(outcome) and (owner := self._find_owner_in_path(call.path)):
             return self._build_sso_refusal(owner)
         return outcome
@@ -222,8 +229,25 @@ class UserTokenGitHub:
             repository
             for repository in outcome.body
             if (self._find_served_owner(repository) or {}).get("id") == owner["id"]
+            and not await self._is_still_blocked(repository)
         ]
         return replace(outcome, body={"repositories": served})
+
+    async def _is_still_blocked(self, listed: Json) -> bool:
+        """Return whether a listed repository must stay out of reach, because GitHub blocks it.
+
+        The list does not say that. So GitHub is asked about each repository that was blocked or out of reach.
+        """
+        name = RepoName(str(listed["owner"].get("login")), str(listed.get("name")))
+        was_blocked = name.casefold() in self._blocked
+        if not was_blocked and not self._state().is_out_of_reach(listed.get("id", 0)):
+            return False
+        installation = make_token_installation_id(UserId(listed["owner"]["id"]))
+        outcome = await self._github.send(build_repository_call(installation, name))
+        if _extract_json_object(outcome) is None:
+            return True
+        self._blocked.discard(name.casefold())
+        return False
 
     async def _fetch_repository_installation(self, repository_call: Call) -> Outcome:
         """Emulate the request for a repository's installation: fetch the repository, and answer with its

@@ -73,3 +73,8 @@ def apply_reach_change(
         branch.reconciled = min(branch.reconciled, absence.read_until)
     branch.repositories = branch.repositories.set(fact.repo, replace(repository, absence=absence))
     graph.bump_version(branch, keys.REPOSITORIES, index)
+
+
+def is_importing(state: State) -> bool:
+    """Return whether an import is unfinished, other than that of a repository that is out of reach."""
+    return not all(map(state.is_out_of_reach, state.imports))

@@ -17,5 +17,5 @@ def check_reach(state: State) -> Iterator[DoctorFinding]:
             f"repository {name}",
             "out of the token's reach, so it is hidden, and what it blocks waits. ecos keeps its links, claims, "
             f"notes and waiting writes until {day} (UTC). Use a token that may push to it; if it is gone for "
-            "good, name it under `select: exclude` in ecosystem.yml, which erases it now",
+            "good or GitHub has blocked it, name it under `select: exclude` in ecosystem.yml, which erases it now",
         )

@@ -256,6 +256,7 @@ def _render_scan_summary(session: ScanSession) -> Iterator[str]:
     reasons = Counter(map(_explain_why_left_out, session.left_out))
     if reasons:
         yield f"Left out: {', '.join(f'{number} {reason}' for reason, number in sorted(reasons.items()))}."
+    yield from session.describe_blocked()
 
 
 def _explain_why_left_out(repository: Found) -> str:
@@ -280,7 +281,9 @@ def _build_json_result(
     return {
         "owners": answers.owners,
         "repositories": sorted(map(str, names)),
-        "left_out": sorted(str(repository.snapshot.name) for repository in session.left_out),
+        "left_out": sorted(
+            str(repository.snapshot.name) for repository in session.left_out + session.blocked
+        ),
         "plans": plans.listed,
         "master_issues": answers.masters,
         "adopted": answers.adopted,

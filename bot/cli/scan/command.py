@@ -26,10 +26,11 @@ from bot.cli.scan.screen import (
 from bot.cli.scan.session import ScanSession
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT_VARIABLE
+from bot.config.folder import get_bot_address_path, is_folder_of_server
 from bot.config.installation import find_installation, is_installation_overruled
 from bot.config.settings import read_settings
 from bot.config.values import parse_whole_number
-from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir, read_variables_with_defaults
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, is_selected
@@ -81,27 +82,34 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
             raise UserMistake(problem)
         with reader.open_ledger(folder) as ledger:
             _show_scan_results(session, ledger, reader, terminal.environment)
-            _warn_of_hidden_installation(terminal.environment)
+            _explain_which_folder_answers(terminal.environment)
             if problem:
                 raise UserMistake(problem)
             if web:
                 _serve_dashboard(ledger, port, session.plans)
 
 
-def _warn_of_hidden_installation(environment: Mapping[str, str]) -> None:
-    """Warn if commands in this folder will now read the scan in place of the user's bot.
-
-    `ecos brief` would then miss everything that needs the user.
-    """
-    if environment.get("ECOS_DATA_DIR", "").strip():
+def _explain_which_folder_answers(environment: Mapping[str, str]) -> None:
+    """Say whether commands in this folder will read the scan or the user's bot, if there are both."""
+    if is_installation_overruled(environment):
         return
     installation = find_installation(environment)
-    if installation not in (None, get_data_dir(environment).resolve()):
-        show_note(
-            "Commands in this folder read this scan, "
-            f"and not your bot in {installation}, until you delete {DEFAULT_DATA_DIR}.",
-            err=True,
+    folder = get_data_dir(environment)
+    if installation is None or installation == folder.resolve():
+        return
+    if is_folder_of_server(folder):
+        note = f"Commands in this folder use {folder}, and not your bot in {installation}."
+    elif get_bot_address_path(installation).exists():
+        note = (
+            f"Commands still use your bot in {installation}. "
+            f"To read this scan with them, set ECOS_DATA_DIR to {folder}."
         )
+    else:
+        note = (
+            f"Reports in this folder show this scan, and not your bot in {installation}, "
+            "until you start the bot."
+        )
+    show_note(note, err=True)
 
 
 def _is_selected(policy: Policy | None, repository: Found) -> bool:
@@ -200,7 +208,7 @@ def _list_caveats(data: Data, session: ScanSession) -> list[str]:
         notes.append(
             "Only these issues and their related items were read, so the data folder is partial."
         )
-    return notes + _describe_gaps(data["plan_file_gaps"])
+    return notes + session.describe_blocked() + _describe_gaps(data["plan_file_gaps"])
 
 
 def _describe_gaps(gaps: list[Data]) -> list[str]:

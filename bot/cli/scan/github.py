@@ -12,11 +12,12 @@ from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
+from bot.github.reader import find_repository_in_path, is_repository_blocked
 from bot.github.spending.response_times import MAX_RESPONSE_TIME, ResponseTimes
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
 from bot.system.network.failures import has_remedy
-from bot.vocabulary import Duration, Instant
+from bot.vocabulary import Duration, Instant, RepoName
 
 MAX_CONCURRENT_REQUESTS = 4
 RETRY_DELAYS_SECONDS = (0.5, 2.0)
@@ -53,6 +54,8 @@ class ReadOnlyGitHub:
         """The time until which GitHub has asked this client to wait."""
         self.last_date_header: str | None = None
         """The ``date`` header of GitHub's last answer."""
+        self.blocked_repositories: set[RepoName] = set()
+        """The casefolded names of the repositories that GitHub has blocked, as far as its answers have shown."""
         self._failure: ScanInterrupted | None = None
 
     async def send(self, call: Call) -> GitHubAnswer:
@@ -67,6 +70,8 @@ class ReadOnlyGitHub:
                 self._failure = self._failure or failure
                 raise
         self.last_date_header = answer.headers.get("date")
+        if is_repository_blocked(answer) and (name := find_repository_in_path(call)):
+            self.blocked_repositories.add(name)
         # The limits are obeyed here, so the pacer of the decisions must not wait for them.
         headers = {name: value for name, value in answer.headers.items() if "ratelimit" not in name}
         return replace(answer, headers=headers)

@@ -1,12 +1,14 @@
 """The step that ``ecos init`` adds to a scan: it learns who can read the private repositories of personal accounts."""
 
 from collections.abc import Iterable
+from contextlib import suppress
 from functools import partial
 
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.scanner import Scanner
 from bot.features.readers.listing import fetch_reader_change
 from bot.features.readers.short_names import find_revealed_texts
+from bot.github.reader import NotOffered
 from bot.state.model import State
 from bot.vocabulary import RepoId, Visibility
 
@@ -18,8 +20,9 @@ async def record_repository_readers(scanner: Scanner, repositories: Iterable[Fou
     """
 
     async def record_readers(repo: RepoId) -> None:
-        if change := await fetch_reader_change(scanner.state.repositories[repo], scanner.send):
-            await scanner.submit_inbound(change)
+        with suppress(NotOffered):  # The import reports a repository that GitHub refuses.
+            if change := await fetch_reader_change(scanner.state.repositories[repo], scanner.send):
+                await scanner.submit_inbound(change)
 
     snapshots = (repository.snapshot for repository in repositories if repository.is_personal)
     private = [snapshot.id for snapshot in snapshots if snapshot.visibility is Visibility.PRIVATE]

@@ -151,6 +151,8 @@ class RepositoryFinder:
         """Return the body of a successful ``answer``, or raise UserMistake that says why GitHub hides ``subject``."""
         if answer.status == 200:
             return answer.body
+        if reader.is_repository_blocked(answer):
+            raise UserMistake(f"GitHub has blocked the {subject}: its page on GitHub says why")
         if answer.status != 404:
             raise UserMistake(
                 f"GitHub refuses the {subject} ({answer.status} {extract_error_message(answer)}): "

@@ -39,6 +39,8 @@ class ScanSession:
     """The repositories that the targets name, or that ``is_selected`` accepted."""
     left_out: list[Found] = field(default_factory=list)
     """The owners' repositories that ``is_selected`` rejected."""
+    blocked: list[Found] = field(default_factory=list)
+    """The repositories that would be selected, but that GitHub has blocked."""
     state: State = field(default_factory=State)
     repos: list[RepoId] = field(default_factory=list)
     """The repositories that are read completely."""
@@ -150,6 +152,7 @@ class ScanSession:
         for item in [*upstream.list_followed_items(scanner.state)]:
             await scanner.submit_inbound(ItemPollDue(item))
         await scanner.import_all(self.repos)
+        self._leave_out_blocked_repositories(scanner)
         refs = [
             IssueRef(repositories[0].snapshot.name, target.number)
             for target, repositories in repositories_by_target.items()
@@ -159,3 +162,32 @@ class ScanSession:
         await scanner.run_import_jobs(
             *(partial(scanner.record_plan_files, repo) for repo in self.repos)
         )
+
+    def _leave_out_blocked_repositories(self, scanner: Scanner) -> None:
+        """Move the repositories that GitHub has blocked to ``blocked``. Raises UserMistake if no other is left.
+
+        Their imports stay unfinished, so the next scan tries them again.
+        """
+        blocked = {
+            repository.snapshot.id: repository
+            for repository in self.selected
+            if repository.snapshot.name.casefold() in self.github.blocked_repositories
+        }
+        self.blocked = [*blocked.values()]
+        self.selected = [
+            repository for repository in self.selected if repository.snapshot.id not in blocked
+        ]
+        self.repos = [repo for repo in self.repos if repo not in blocked]
+        for repo in blocked:
+            scanner.refused_lists.pop(repo, None)
+        if not self.selected:
+            raise UserMistake(
+                " ".join((*self.describe_blocked(), "No other repository is selected."))
+            )
+
+    def describe_blocked(self) -> list[str]:
+        """Return a note for each repository that GitHub has blocked."""
+        return [
+            f"GitHub has blocked {repository.snapshot.name}, so it was not read. Its page on GitHub says why."
+            for repository in self.blocked
+        ]

@@ -10,6 +10,7 @@ from bot.features.plan_finder.report import list_incomplete_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.reachability import is_importing
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress
 from bot.work.reasons import Status
@@ -55,7 +56,7 @@ async def add_buttons(steps: PageData, viewer: Viewer) -> PageData:
     rows = {
         name: await _build_rows(steps[name], viewer) for name in ("checklists", "plans", "issues")
     }
-    return steps | rows | {"importing": bool(viewer.audience.state.imports)}
+    return steps | rows | {"importing": is_importing(viewer.audience.state)}
 
 
 async def offer_plan_files(viewer: Viewer, parts: BotParts) -> PageData:

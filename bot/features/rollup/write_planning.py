@@ -131,6 +131,7 @@ def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:
         repo
         for repo in imports.find_repos_in_first_import(state)
         if state.repositories[repo].installation == installation
+        and not state.is_out_of_reach(repo)
         and not ((delay := delays.get(format_import_name(repo))) and delay.planned)
     ]
     if not any(may_readers_know(state, repo, item.repo) for repo in importing_repos):

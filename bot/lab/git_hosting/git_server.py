@@ -21,7 +21,7 @@ from bot.lab.sandbox.changes.code import receive
 from bot.lab.sandbox.faults import check_token
 from bot.lab.sandbox.model.commits import Draft, ancestry, commit, tip
 from bot.lab.sandbox.model.records import Commit, Ref, Stamp
-from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.refusal import Refusal, RepositoryBlocked, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
@@ -90,6 +90,8 @@ class GitServer:
             raise Refusal(401, "Requires authentication")
         if repo is None or not seen or service not in (FETCH, PUSH):
             raise not_found()
+        if repo.block_reason:
+            raise RepositoryBlocked(repo.block_reason)
         if service == FETCH:
             return repo.id, None
         if not isinstance(caller, AsUser):

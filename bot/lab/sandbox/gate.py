@@ -5,7 +5,7 @@ from bot.lab.sandbox.call import Call, Outcome, can_see, check_running, reaches
 from bot.lab.sandbox.caller import AsApp, AsInstallation, AsNobody, AsUser
 from bot.lab.sandbox.endpoints.comments import comment_at
 from bot.lab.sandbox.model.records import Repository, User
-from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.refusal import Refusal, RepositoryBlocked, not_found
 from bot.lab.sandbox.permits import OWN, allow
 from bot.lab.sandbox.routes import Need, Route
 from bot.vocabulary import RepoName
@@ -64,6 +64,8 @@ def _repository(call: Call) -> Repository:
     )
     if repo is None or not seen:
         raise not_found()
+    if repo.block_reason:
+        raise RepositoryBlocked(repo.block_reason)
     if call.store.full_name(repo).casefold() != name.casefold():
         rest = call.path.split("/", 4)[4:]
         url = "/".join([f"{call.store.links.api}/repositories/{repo.id}", *rest])

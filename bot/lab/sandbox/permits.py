@@ -2,7 +2,7 @@
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import Repository, User
-from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.refusal import Refusal, RepositoryBlocked, not_found
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import Permission
@@ -70,6 +70,8 @@ def allow(
     role = role_of(store, user, repo)
     if role is Permission.NONE:
         raise not_found()
+    if repo.block_reason:
+        raise RepositoryBlocked(repo.block_reason)
     if repo.archived and act not in _EVEN_ARCHIVED:
         raise Refusal(403, "Repository was archived so is read-only.")
     if not role.is_at_least(_NEEDED[act]) and not (own and act in OWN):

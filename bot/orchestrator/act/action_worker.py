@@ -11,6 +11,7 @@ from functools import partial
 from typing import TypeGuard, assert_never
 
 from bot.errors import Outage
+from bot.github.reader import BLOCKED_MESSAGE
 from bot.github.writes.task import (
     FinalCheckResult,
     GivenUp,
@@ -375,8 +376,11 @@ def _may_have_moved(
     """Return whether a 404 may mean that the repository has moved, so that the action should be retried.
 
     That is so for the first attempt of a reply, and for any write if a user's token may have lost access.
+    A block of the repository counts like a 404.
     """
-    if not isinstance(outcome, GivenUp) or outcome.status != 404:
+    if not isinstance(outcome, GivenUp):
+        return False
+    if outcome.status != 404 and BLOCKED_MESSAGE not in outcome.reason:
         return False
     if not context.as_user:
         return isinstance(pending.action, Reply) and not pending.postponed

@@ -32,6 +32,7 @@ from tests.cli.scan.hub import (
     override_urls_containing,
 )
 from tests.config.harness import load_json_schema
+from tests.lab.sandbox.client import set_block_reason
 
 FILE, SETTINGS = Path("ecosystem.yml"), Path(".ecos/ecos.env")
 OCTO = ("init", "--owner", "octo", "--yes")
@@ -336,3 +337,23 @@ def test_init_lists_a_named_master_issue_that_the_scan_took_for_no_plan(
     told = run("init", "--yes", "--master", "open#2", GH_TOKEN="ghp_solo")
 
     assert "1 open plan:\n  1  solo/open#2  0 of 1 done  Harvest\n" in told.out
+
+
+@pytest.mark.parametrize(("reason", "was_read"), [("dmca", False), ("tos", True)])
+def test_init_and_scan_name_a_blocked_repository_and_read_the_others(
+    run: InProcessCli, hub: MockedGitHub, reason: str, was_read: bool
+) -> None:
+    secret = RepoName("solo", "secret")
+    run.variables["GH_TOKEN"] = "ghp_solo"
+    if was_read:
+        run.json("init", "--yes")
+    set_block_reason(hub.world, secret, reason)
+
+    result = run.json("init", "--yes", "--replace")
+    assert (result["repositories"], result["left_out"]) == (["solo/open"], ["solo/secret"])
+    scan = run("scan", "solo")
+    assert (scan.code, "GitHub has blocked solo/secret" in scan.out) == (0, True)
+    assert "blocked the repository solo/secret" in expect_error_line(run("scan", "solo/secret"))
+
+    set_block_reason(hub.world, secret, None)
+    assert "solo/secret#1" in {row["item"] for row in run.scan("solo")["items"]}

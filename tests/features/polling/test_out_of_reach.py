@@ -26,6 +26,7 @@ from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import SETTINGS, Visitor, sign_in_with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
+from tests.lab.sandbox.client import set_block_reason
 from tests.replica.harness import build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulatedProcess
 
@@ -107,6 +108,13 @@ class Laptop(PollingHarness, AgentHarness):
         return build_work_for_readers(self.state, item.repo).get_status(item)
 
 
+class BotWithUnfinishedImport(PollingHarness):
+    """A polling bot that is never idle, since it cannot import one repository."""
+
+    def run_until_idle(self):
+        return self
+
+
 async def wide(call, send):
     return await send()
 
@@ -174,6 +182,41 @@ def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_
     assert laptop.call("ada", Context(LOCKS))["notes"][0]["text"] == "Half done"
     assert "Secret keys" in "".join(laptop.list_roll_up_texts(PLAN))
     assert [*check_reach(laptop.state)] == []
+
+
+@pytest.mark.parametrize("reason", ["dmca", pytest.param("tos", marks=pytest.mark.long)])
+def test_repository_that_github_blocks_is_out_of_reach_until_the_block_ends(monkeypatch, reason):
+    laptop = Laptop(monkeypatch)
+    links = laptop.links()
+    vault = laptop.id(KEYS).repo
+
+    set_block_reason(laptop.world, VAULT, reason)
+    laptop.catch_up().catch_up()
+    assert laptop.state.is_out_of_reach(vault)
+    absence = laptop.state.repositories[vault].absence
+    laptop.start_with(wide, after=HOUR).catch_up()
+    assert laptop.state.repositories[vault].absence == absence
+    assert laptop.status(CHORE) is Status.BLOCKED
+    assert laptop.call("ada", Claim(OTHER))["ok"]
+
+    set_block_reason(laptop.world, VAULT, None)
+    laptop.say("tom", LOCKS, f"/ecos link {OTHER} as uses")
+    assert laptop.catch_up().catch_up().links() == {*links, (LOCKS, "uses", OTHER)}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("reason", ["dmca", "tos"])
+@pytest.mark.parametrize("user", ["anna", None])
+def test_bot_serves_the_other_repositories_if_one_is_blocked_from_the_start(reason, user):
+    story = STORY.replace("Vault:\n", f"Vault:\n      blocked: {reason}\n")
+    harness = BotWithUnfinishedImport(user, policy=rules(), store=build_seeded_store(story))
+
+    harness.say("tom", CHORE, f"/ecos link {PLAN} as part-of")
+    harness.catch_up().catch_up()
+
+    assert "A chore" in harness.list_roll_up_texts(PLAN)[0]
+    assert not harness.state.waiting
+    assert harness.state.is_out_of_reach(harness.id(KEYS).repo) is (user is not None)
 
 
 def test_cached_dashboard_page_does_not_show_the_lost_access_notice_to_the_public(monkeypatch):

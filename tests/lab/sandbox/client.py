@@ -17,7 +17,7 @@ from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.wire import Answered, Observer, Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant
+from bot.vocabulary import Instant, RepoName
 
 APP_ID, SECRET = 4242, "a secret for webhooks"
 MORE_EVENTS = ("label", "member", "push", "merge_group", "workflow_run")
@@ -118,3 +118,9 @@ def events(world: World, now: Instant) -> list[tuple[str, str | None]]:
 
 def payloads(world: World, now: Instant) -> list[dict[str, Any]]:
     return [json.loads(one.body) for one in world.due_webhooks(now)]
+
+
+def set_block_reason(world: World, name: RepoName, reason: str | None) -> None:
+    """Have GitHub block a repository, or with None lift the block."""
+    repository = world.store.repository_named(name)
+    world.store = world.store.with_repository(replace(repository, block_reason=reason))

@@ -19,6 +19,7 @@ from bot.state.feature_tables.sessions import (
     SessionRecord,
 )
 from bot.state.model import State
+from bot.state.reachability import is_importing
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import IssueId
 from bot.work.status import build_work_for_readers
@@ -35,7 +36,7 @@ def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignFinding]:
         str(ref) for ref in state.policy.masters if state.resolve_repository_name(ref.repo) is None
     ]
     unknown += (_format_item(item, state) for item in sorted(plans) if item not in state.items)
-    if unknown or state.imports:
+    if unknown or is_importing(state):
         reason = f"ecos has not read {', '.join(unknown) or 'all issues yet'}."
         yield report_unchecked("circles", reason, "`ecos doctor` says why.")
     for path in find_cycles(plans, cache(build_work_for_readers(state, None).list_awaited_items)):

@@ -82,6 +82,8 @@ class Repository:
     updaters: tuple[UserId, ...] | None = None
     required_approvals: int = 0
     rule_merge_methods: tuple[str, ...] = MERGE_METHODS
+    block_reason: str | None = None
+    """Why GitHub has blocked the repository, if it has: a key of ``STATUS_BY_BLOCK_REASON``."""
 
 
 @dataclass(frozen=True, slots=True)

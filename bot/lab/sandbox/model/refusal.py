@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from bot.errors import UserMistake
 
 DOCS = "https://docs.github.com/rest"
+STATUS_BY_BLOCK_REASON = {"dmca": 451, "tos": 403}
 
 
 class Refusal(UserMistake):
@@ -30,6 +31,17 @@ class Refusal(UserMistake):
         if self.errors is not None:
             shown["errors"] = list(self.errors)
         return shown
+
+
+class RepositoryBlocked(Refusal):
+    """The answer to each request about a repository that GitHub has blocked."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(STATUS_BY_BLOCK_REASON[reason], "Repository access blocked")
+        self.reason = reason
+
+    def json(self) -> dict[str, object]:
+        return {"message": self.message, "block": {"reason": self.reason}}
 
 
 def not_found() -> Refusal:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from bot.lab.sandbox.model.records import MAIN, MERGE_METHODS
+from bot.lab.sandbox.model.refusal import STATUS_BY_BLOCK_REASON
 from bot.lab.sandbox.stories.table import Table, each
 from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Permission, RepoName, Visibility
 
@@ -55,6 +56,7 @@ class SeedRepository:
     description: str | None = None
     default_branch: str = MAIN
     merge_methods: tuple[str, ...] = MERGE_METHODS
+    block_reason: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,7 +147,7 @@ def _user(login: str, one: Table) -> SeedUser:
 
 def _repository(name: str, one: Table) -> SeedRepository:
     optional = ("roles", "issues", "installed", "fork", "archived", "topics", "description")
-    one.allow(("visibility",), (*optional, "default-branch", "merge-methods"))
+    one.allow(("visibility",), (*optional, "default-branch", "merge-methods", "blocked"))
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.build_mistake(f"{name} is not owner/name")
@@ -168,6 +170,9 @@ def _repository(name: str, one: Table) -> SeedRepository:
         description=one.maybe("description"),
         default_branch=one.maybe("default-branch") or MAIN,
         merge_methods=tuple(methods) or MERGE_METHODS,
+        block_reason=one["blocked"].parse_choice(STATUS_BY_BLOCK_REASON)
+        if one.maybe("blocked")
+        else None,
     )
 
 
