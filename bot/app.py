@@ -542,6 +542,7 @@ class Bot:
             "signatures": asdict(self.meters.signatures),
             "messaging": self.messaging.build_status_report(),
         }
+        sections["turns"] = codec.to_json_data(self.runs.collect_live_facts())
         sections["background"] = self.supervisor.build_report()
         if self.clock is not None:
             sections["clock"] = self.clock.build_report()

@@ -156,11 +156,14 @@ async def _start_dashboard(
         settings.policy_file if bot.group is None else None,
         member=bot.member,
         preflight=bot.preflight,
+        collect_live_facts=bot.runs.collect_live_facts,
     )
     serving = service.serve_dashboard(
         settings, parts, bot.meters.count_refused_connection, bot.supervisor, adapters.dashboard
     )
-    return await stack.enter_async_context(serving), dashboard_settings.key
+    address = await stack.enter_async_context(serving)
+    bot.runs.dashboard_url = address
+    return address, dashboard_settings.key
 
 
 def _start_following_log(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:

@@ -18,6 +18,7 @@ from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.dashboard.titles import TitleCache
 from bot.features.awareness.open_work import UsualClosingDays, compute_usual_closing_days
+from bot.features.runs.turns.live_facts import LiveFacts
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
@@ -54,6 +55,8 @@ class _CachedResult:
     """The texts that were read to compute the data."""
     items: list[IssueId]
     """The items whose titles were used for the data."""
+    live: LiveFacts
+    """What the bot knew about runners, which changes without a log entry."""
 
 
 @dataclass(eq=False, slots=True)
@@ -89,8 +92,8 @@ class PageCache:
     ) -> PageData:
         """Return the cached page data for ``name`` and the viewer's repositories, or compute it in a thread.
 
-        ``compute`` may depend only on ``name`` and on the viewer's audience. Callers must not change what is
-        returned. A result evicts only other results of its ``kind``.
+        ``compute`` may depend only on ``name`` and on the viewer's audience and live facts. Callers must not change
+        what is returned. A result evicts only other results of its ``kind``.
         """
         state = viewer.audience.state
         slots = self._slots[kind]
@@ -127,6 +130,7 @@ class PageCache:
         return (
             0 <= self._parts.now() - result.at < MAX_RESULT_AGE_MS
             and (result.applied >= viewer.audience.state.applied or self._may_serve_stale(result))
+            and result.live == viewer.live
             and all(item in state.items for item in result.items)
             and not self._has_erased_text(result)
         )
@@ -176,6 +180,7 @@ class PageCache:
             rest=max(MIN_COOLDOWN_MS, COOLDOWN_CPU_FACTOR * cpu_ms),
             texts=texts_read,
             items=items,
+            live=viewer.live,
         )
         if slot.result is None or slot.result.applied <= state.applied:
             slot.result = result

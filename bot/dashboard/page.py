@@ -11,6 +11,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
 from bot.features.preflight.tools.service import PreflightService
 from bot.features.runs.service.reports import ReportStore
+from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.sessions.yjs.service import SessionService
 from bot.log.history import HistoryReader
 from bot.messaging.events.feed import EventFeed
@@ -58,6 +59,7 @@ class BotParts:
     member: LaggingMember | None = None
     """The member of a Raft or etcd group, which answers on a shared socket only once it has copied the log."""
     preflight: PreflightService | None = None
+    collect_live_facts: Callable[[], LiveFacts] = LiveFacts
     _shared_objects: dict[object, object] = field(default_factory=dict)
 
     @property
@@ -103,6 +105,8 @@ class Viewer:
     """Whether the viewer may also act as an operator."""
     habits: UsualClosingDays | None = None
     """The habits of all repositories, if the cache has them."""
+    live: LiveFacts = field(default_factory=LiveFacts)
+    """What the bot knows about runners beyond its log."""
 
     async def has_permission(self, needed: Permission, repo: RepoId) -> bool:
         """Tell whether the viewer has at least the role ``needed`` in ``repo``, to decide what a page shows.

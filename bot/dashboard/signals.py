@@ -39,13 +39,15 @@ def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> PageData:
         return build_signal_row(entry.signal, viewer, more)
     assert entry.item is not None
     untitled = replace(viewer.audience, words=lambda _: None)
+    others = [turn.item for turn in entry.turns[1:]]
+    named = [*map(viewer.describe_item, others[:MAX_NAMED_EVIDENCE])]
     return {
         "rule": entry.rule.value,
         "item": viewer.describe_item(entry.item),
         "text": describe_entry(entry, untitled, more),
         "words": describe_entry(entry, untitled, more, untitled.state.policy.language),
         "since": format_iso_time(entry.since),
-        "evidence": {"named": [], "more": 0},
+        "evidence": {"named": named, "more": len(others) - len(named)},
         "silence": None,
     }
 

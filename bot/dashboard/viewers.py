@@ -132,6 +132,7 @@ class ViewerFactory:
             sees=sees,
             audience=audience,
             role=role,
+            live=parts.collect_live_facts(),
             operates=self._may_act_as_operator(user),
         )
         return viewer, incomplete

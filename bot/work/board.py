@@ -36,6 +36,9 @@ class StatusBoard:
     :meth:`update_to_state`.
     """
 
+    work: WorkModel
+    """The model of work for the state of the last update."""
+
     def __init__(self, state: State, visible_repos: Collection[RepoId], now: Instant) -> None:
         self.touched_items = set[IssueId]()
         self._visible_repos = visible_repos
@@ -72,6 +75,9 @@ class StatusBoard:
                 ),
                 work,
             )
+        else:  # No status has changed, but the users of ``work`` also read other tables of its state.
+            work.take_over_neighbour_cache(previous_work, ())
+            self.work = work
 
     def get_items_by_status(self, plan: IssueId | None = None) -> ItemsByStatus:
         """Return the open items of ``plan``, or the whole backlog, grouped by status.

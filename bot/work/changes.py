@@ -27,6 +27,7 @@ from bot.vocabulary import DAY, IssueId, RepoId
 from bot.work.endings import get_end_reason
 from bot.work.plan import find_items_that_pull_solves_or_mentions
 from bot.work.status import OUTSIDER_PULL_IDLE_DAYS, WorkModel
+from bot.work.stops import find_stopped_plan, has_own_stop
 
 _TABLES_AFFECTING_OTHER_ITEMS = (
     MARKS,
@@ -109,6 +110,7 @@ def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
         (item, BLOCKED_LABEL) in state.own,
         blocking_statements,
         find_unconfirmed_no_change(item, state),
+        has_own_stop(item, state),
     )
 
 
@@ -174,6 +176,7 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
             BRANCHES.of(state).get(item),
         ),
         (work.find_blockers(item), _list_plans_whose_joint_run_contains_item(item, work)),
+        (has_own_stop(item, state), find_stopped_plan(item, work)),
     )
 
 

@@ -10,7 +10,6 @@ from bot.record.link import Origin
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
-from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
 from bot.state.feature_tables.claims import ClaimStage, get_stored_marks
 from bot.state.feature_tables.holds import (
     find_open_question,
@@ -39,6 +38,7 @@ from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.neighbours import NO_LINKED_ITEMS
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, Status, StatusReason
 from bot.work.references import BlockerReference, build_reasons_for_unresolved_references
+from bot.work.stops import find_stopped_plan, has_own_stop
 
 OUTSIDER_PULL_IDLE_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
@@ -364,8 +364,12 @@ class WorkModel(DependencyGraph):
             yield StatusReason(reason_kind, asker=str(question.by))
         if list_excess_release_times(item, self.state):
             yield StatusReason(ReasonKind.GIVEN_BACK)
-        if find_intervention_reason(item, self.state) is InterventionReason.STOPPED:
+        if has_own_stop(item, self.state):
             yield StatusReason(ReasonKind.STOPPED)
+        if self.state.items[item].kind is ItemKind.ISSUE and (
+            plan := find_stopped_plan(item, self)
+        ):
+            yield StatusReason(ReasonKind.STOPPED, (plan,))
         if questioned_issue := self._find_joint_run_issue_to_restart_first(item):
             yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
         yield from (

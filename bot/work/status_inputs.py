@@ -9,6 +9,7 @@ from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.pulls import has_pull_as_parent
 from bot.work.status import WorkModel, build_work_for_readers
+from bot.work.stops import find_stopped_plan
 
 MAX_DEPENDENCIES_READ = 200
 """The maximum number of dependencies of one item that a decision reads. It treats the rest as not done."""
@@ -44,6 +45,7 @@ def find_items_to_read_for_status(item: IssueId, state: State) -> Iterator[Issue
         yield from find_reachable(
             related, lambda duplicate: work.get_neighbours(duplicate).originals
         )
+    yield from filter(None, (find_stopped_plan(item, work),))
     neighbours = work.get_neighbours(item)
     yield from (
         *neighbours.closed_by,

@@ -112,6 +112,6 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
     while harness.now < end and harness.step():
         why_stale = harness.replica.freshness.explain_staleness
         read = {repo for repo in harness.state.repositories if not why_stale(repo)}
-        announced += tracker.describe_new_needs(view(harness), read)
+        announced += tracker.describe_new_needs(view(harness), harness.collect_live_facts(), read)
 
     assert {line.rpartition("/")[2] for line in announced} == {"30"}

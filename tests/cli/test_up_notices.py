@@ -1,6 +1,6 @@
 """``ecos up`` tells the user once of each thing that needs them."""
 
-from bot.cli.up.needs import REPAIR_NOTICE_DELAY, NeedsTracker
+from bot.cli.up.needs import NeedsTracker
 from bot.lab.sandbox import acts
 from tests.features.awareness.needs_harness import view
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
@@ -9,7 +9,9 @@ PULL = f"WAZAA#{NUMBER}"
 
 
 def read_notices(tracker, harness):
-    lines = tracker.describe_new_needs(view(harness), harness.state.repositories)
+    lines = tracker.describe_new_needs(
+        view(harness), harness.collect_live_facts(), harness.state.repositories
+    )
     return [line for line in lines if line.startswith(PULL)]
 
 
@@ -31,14 +33,15 @@ def test_review_is_announced_again_only_for_a_new_commit():
     assert "waits for your review" in notice
 
 
-def test_repair_is_announced_only_if_no_runner_takes_it_in_time():
+def test_repair_is_announced_only_once_no_runner_is_connected():
     harness, tracker = RunHarness(), NeedsTracker()
     harness.deliver(harness.job())
 
     harness.says("anna", PULL, "/ecos repair round half to even")
+    harness.connect_runner()
     assert read_notices(tracker, harness) == []
 
-    harness.wait(REPAIR_NOTICE_DELAY)
+    harness.settle()
     (notice,) = read_notices(tracker, harness)
     assert "needs a repair" in notice
     assert read_notices(tracker, harness) == []

@@ -35,6 +35,7 @@ def build_dashboard_parts(harness: AgentHarness) -> BotParts:
         "https://github.com",
         reports=harness.reports,
         preflight=harness.preflight,
+        collect_live_facts=harness.collect_live_facts,
     )
 
 

@@ -5,9 +5,11 @@ from typing import Any
 
 from bot.cli.client.loopback import send_operator_request
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
+from bot.record import codec
 from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State
 
@@ -28,6 +30,13 @@ def fetch_bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
         return {}
     except (Outage, Misconfigured):
         return STOPPED_BOT_REPORT
+
+
+def read_live_facts(report: Mapping[str, Any] | None) -> LiveFacts:
+    """Return what the bot's ``report`` says about runners. A stopped or older bot says nothing."""
+    if not report or "turns" not in report:
+        return NO_LIVE_FACTS
+    return codec.from_json_data(LiveFacts, report["turns"])
 
 
 def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:

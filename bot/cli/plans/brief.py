@@ -6,7 +6,7 @@ from dataclasses import replace
 import click
 
 from bot.cli.client.ledger import open_ledger_view
-from bot.cli.client.service import fetch_bot_report, find_staleness
+from bot.cli.client.service import fetch_bot_report, find_staleness, read_live_facts
 from bot.cli.output.formatting import (
     parse_since_option,
     print_safe_text,
@@ -60,12 +60,14 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         start = Instant(0) if since is None else parse_since_option(since, now)
         if now and wall_clock() - now > DAY:
             print_safe_text(f"As of {format_minute(now)}, when the log ends.", err=True)
-        else:  # A runner that has stopped writes no entry, so only the clock shows that its work is idle.
+        else:  # Some waits end, or become too long, without a new entry.
             audience = replace(audience, now=max(now, wall_clock()))
-        staleness = find_staleness(fetch_bot_report(environment), ledger.state)
+        report = fetch_bot_report(environment)
+        staleness = find_staleness(report, ledger.state)
         warn_if_stale(staleness)
         all_signals = list_signals(audience)
-        entries = collect_needs(all_signals, audience) + list_advice(all_signals)
+        entries = collect_needs(all_signals, audience, read_live_facts(report))
+        entries += list_advice(all_signals)
         entries = [entry for entry in entries if entry.since is None or entry.since >= start]
         lines = [(entry, 0) for entry in entries] if everything else select_brief_entries(entries)
         silence_count = len(list_silences(audience))
@@ -109,11 +111,13 @@ def _format_piped_line(rule: str, since: str, text: str) -> str:
 def _build_json_entry(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
     state = audience.state
     signal = entry.signal
+    evidence = signal.evidence if signal else entry.pulls or [turn.item for turn in entry.turns[1:]]
     return {
         "rule": entry.rule,
         "item": get_issue_ref(state, entry.item) if entry.item else None,
         "since": entry.since,
-        "evidence": [get_issue_ref(state, item) for item in signal.evidence] if signal else [],
+        "evidence": [get_issue_ref(state, item) for item in evidence],
+        "cause": entry.turns[0].cause if entry.turns else None,
         "figures": dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
         if signal
         else {},

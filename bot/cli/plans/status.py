@@ -15,6 +15,7 @@ from bot.cli.client.service import (
     fetch_bot_report,
     find_staleness,
     list_served_accounts,
+    read_live_facts,
 )
 from bot.cli.output.formatting import (
     parse_time_option,
@@ -25,10 +26,12 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown
+from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.runs.joint_rules import map_issues_waiting_for_next_round
+from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
@@ -81,14 +84,15 @@ def status_command(
         report = None if at else fetch_bot_report(environment)
         staleness = find_staleness(report, ledger.state)
         if item is not None:
+            turns = list_turn_rows(ledger, report, ledger.resolve_item(item))
             if wants_json():
                 show_result(
-                    _build_item_json(ledger, ledger.resolve_item(item)) | {"stale": staleness}
+                    _build_item_json(ledger, ledger.resolve_item(item))
+                    | {"stale": staleness, "turns": turns}
                 )
             else:
                 _show_item(ledger, ledger.resolve_item(item), everything)
-                for wait in _describe_next_round(ledger, ledger.resolve_item(item)):
-                    print_safe_text(wait)
+                print_turns(turns)
                 warn_if_stale(staleness)
             return
         if wants_json():
@@ -115,7 +119,7 @@ def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -
         "unserved": explain_why_nobody_is_served(ledger.state, report or {}),
         "waits": (
             *list_pending_work(ledger.state, ledger.history, report),
-            *_describe_next_round(ledger),
+            *_describe_next_round(ledger, report),
         ),
         "polling": (report or {}).get("polling"),
         "stale": find_staleness(report, ledger.state),
@@ -166,7 +170,7 @@ def _render_overview(
         yield f"              {row.cause}: {row.parked}", True
     for wait in (
         *list_pending_work(ledger.state, ledger.history, report),
-        *_describe_next_round(ledger),
+        *_describe_next_round(ledger, report),
     ):
         yield f"  waits       {wait}", True
     for cycle in totals.circles:
@@ -203,13 +207,12 @@ def _render_overview(
     )
 
 
-def _describe_next_round(ledger: LedgerView, item: IssueId | None = None) -> Iterator[str]:
-    """Yield a sentence for each issue that waits for the next round of a plan whose issues run together.
-
-    With ``item``, only that issue, or the issues of that plan, are described.
-    """
-    for issue, plan in map_issues_waiting_for_next_round(ledger.build_audience().work).items():
-        if item in (None, issue, plan):
+def _describe_next_round(ledger: LedgerView, report: Mapping[str, Any] | None) -> Iterator[str]:
+    """Yield a sentence for each issue that waits for the next round of a plan whose issues run together."""
+    finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
+    for issue in finder.joint_runs.startable_blocked_issues:
+        plan = finder.joint_runs.find_plan(issue)
+        if plan and finder.find_turn(issue).cause is TurnCause.NEXT_ROUND:
             yield (
                 f"{get_issue_ref(ledger.state, issue)} begins in the next round, since two pull requests would wait "
                 f"for each other: merge those of {get_issue_ref(ledger.state, plan)}"

@@ -7,8 +7,10 @@ from typing import Any
 import click
 
 from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
+from bot.cli.plans.turns import TurnRow, list_turn_rows, print_turns
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.features.runs.facts import BeatCalled
@@ -46,7 +48,9 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
     subject = strip_punctuation(subject)
     with open_ledger_view(environment) as ledger:
         if "#" in subject or "://" in subject:
-            _explain_item(ledger.resolve_item(subject), subject, ledger)
+            item = ledger.resolve_item(subject)
+            turns = list_turn_rows(ledger, fetch_bot_report(environment), item)
+            _explain_item(item, subject, ledger, turns)
             return
         if _explain_feature_subject(subject, ledger):
             return
@@ -73,7 +77,7 @@ def _explain_cause(cause: str, events: tuple[CauseEvent, ...], ledger: LedgerVie
     yield from (f"\n{line}" for line in story.describe_pending_state(cause))
 
 
-def _explain_item(item: IssueId, subject: str, ledger: LedgerView) -> None:
+def _explain_item(item: IssueId, subject: str, ledger: LedgerView, turns: list[TurnRow]) -> None:
     causes = list(find_decisions_about_item(item, ledger.history))
     if not causes and item not in ledger.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
@@ -82,11 +86,19 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView) -> None:
             (link, ledger.state.links[link]) for link in ledger.state.list_links_in_effect(item)
         ]
         keys = [cause for cause, _, _ in causes]
-        show_result({"item": get_issue_ref(ledger.state, item), "causes": keys, "links": links})
+        show_result(
+            {
+                "item": get_issue_ref(ledger.state, item),
+                "causes": keys,
+                "links": links,
+                "turns": turns,
+            }
+        )
         return
     show_markdown(
         replies.render_reply((StatusShown(item), LinkOriginsShown(item)), ledger.build_audience())
     )
+    print_turns(turns)
     sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
         if lines := list(trace.at(item, ledger.history, sentences)):

@@ -4,10 +4,12 @@ import asyncio
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
+from pathlib import Path
 
 import click
 
 from bot.cli.client.ledger import LedgerView, get_app_or_default, is_scanned
+from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.client.targets import find_checkout_repository, parse_target
 from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
 from bot.cli.scan.github import RateLimited
@@ -137,15 +139,15 @@ def _is_worth_showing(session: ScanSession) -> bool:
 @contextmanager
 def _open_bot_ledger(
     session: ScanSession, reader: ScanClient, environment: Mapping[str, str]
-) -> Iterator[LedgerView | None]:
-    """Yield the ledger of the user's bot, or None if they have none.
+) -> Iterator[tuple[LedgerView, Path] | None]:
+    """Yield the ledger of the user's bot with its data folder, or None if they have no bot.
 
     That is the bot of the data folder, or else the user's installation if it is on the same GitHub as the
     scan.
     """
     if session.settings.data_dir != reader.settings.data_dir:
         with reader.open_ledger(reader.settings.data_dir) as bot_ledger:
-            yield bot_ledger
+            yield bot_ledger, reader.settings.data_dir
         return
     installation = (
         None if is_installation_overruled(environment) else find_installation(environment)
@@ -157,8 +159,10 @@ def _open_bot_ledger(
             if installation and not is_scanned({"ECOS_DATA_DIR": str(installation)}):
                 bot = stack.enter_context(reader.open_ledger(installation))
         yield (
-            bot
-            if bot and get_app_or_default(bot.state).host == get_app_or_default(session.state).host
+            (bot, installation)
+            if bot
+            and installation
+            and get_app_or_default(bot.state).host == get_app_or_default(session.state).host
             else None
         )
 
@@ -172,8 +176,14 @@ def _show_scan_results(
         ledger.state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock()
     )
     report = PlanReport(audience, session.repos or ledger.state.repositories)
-    with _open_bot_ledger(session, reader, environment) as bot_ledger:
-        data = report.build_summary(bot_ledger.build_audience() if bot_ledger else None)
+    with _open_bot_ledger(session, reader, environment) as bot:
+        if bot:
+            bot_ledger, bot_folder = bot
+            bot_report = fetch_bot_report({**environment, "ECOS_DATA_DIR": str(bot_folder)})
+            bot_view = bot_ledger.build_audience()
+            data = report.build_summary(bot_view, read_live_facts(bot_report))
+        else:
+            data = report.build_summary()
     roll_ups = [report.build_roll_up(plan_id) for plan_id in session.plans]
     if as_json := wants_json():
         show_result({**report.list_items_and_links(), **data, "roll_ups": roll_ups})

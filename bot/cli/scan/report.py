@@ -21,6 +21,7 @@ from bot.features.plan_finder.report import (
     list_plan_files,
 )
 from bot.features.rollup.data import PlanSummary
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day
 from bot.record.link import Link
@@ -58,10 +59,12 @@ class PlanReport:
         self._state = audience.state
         self._repos = {*repos}
 
-    def build_summary(self, bot_view: Audience | None = None) -> Data:
+    def build_summary(
+        self, bot_view: Audience | None = None, live: LiveFacts = NO_LIVE_FACTS
+    ) -> Data:
         """Return the plans, what needs a person, and the blocked and ready work.
 
-        ``bot_view`` is the view of the user's bot, if they have one.
+        ``bot_view`` and ``live`` come from the user's bot, if they have one.
         """
         state = self._state
         repos = self._repos
@@ -92,7 +95,7 @@ class PlanReport:
             "plans": self.list_plans(),
             "plan_files": self._list_plan_files(),
             "plan_file_gaps": list_incomplete_repositories(state, repos),
-            "attention": self._list_brief_entries(bot_view),
+            "attention": self._list_brief_entries(bot_view, live),
             "blocked": [*map(self._describe_blocked_item, blocked[:MAX_LISTED_ISSUES])],
             "ready": [*map(self._describe_ready_issue, ready[:MAX_LISTED_ISSUES])],
         }
@@ -146,13 +149,13 @@ class PlanReport:
             for repo, path in list_plan_files(self._state, self._repos, self._audience.words)
         ]
 
-    def _list_brief_entries(self, bot_view: Audience | None) -> list[Data]:
+    def _list_brief_entries(self, bot_view: Audience | None, live: LiveFacts) -> list[Data]:
         """List the lines of ``ecos brief`` that concern these repositories.
 
         A line about a paused profile is included, since that profile holds up all of them.
         """
         all_signals = list_signals(self._audience)
-        needs = self._find_needs(all_signals, bot_view)
+        needs = self._find_needs(all_signals, bot_view, live)
         sources = needs | dict.fromkeys(list_advice(all_signals), self._audience)
         relevant = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
@@ -162,19 +165,21 @@ class PlanReport:
         ]
 
     def _find_needs(
-        self, all_signals: Sequence[AwarenessSignal], bot_view: Audience | None
+        self, all_signals: Sequence[AwarenessSignal], bot_view: Audience | None, live: LiveFacts
     ) -> dict[Entry, Audience]:
         """Return what needs a person, each entry with the view in which it was found: the scan's or the bot's.
 
         Only the bot knows of questions, proposals and repairs. If the bot is not running, only the scan knows
         what was opened or closed since it stopped.
         """
-        scan_needs = dict.fromkeys(collect_needs(all_signals, self._audience), self._audience)
+        scan_needs = dict.fromkeys(
+            collect_needs(all_signals, self._audience, NO_LIVE_FACTS), self._audience
+        )
         if bot_view is None:
             return scan_needs
         needs = {
             entry: bot_view
-            for entry in list_needs(bot_view)
+            for entry in list_needs(bot_view, live)
             if entry.item is None or self._audience.is_open(entry.item)
         }
         watched_repos = OpenWork(bot_view).watched_repositories

@@ -14,9 +14,10 @@ from bot.cli.output.formatting import (
     strip_github_markup,
 )
 from bot.features.awareness.needs import Entry, Wait, describe_entry, list_needs
+from bot.features.runs.turns.live_facts import LiveFacts
 from bot.orchestrator.say.audience import Audience
 from bot.system.terminal import substitute_program_name
-from bot.vocabulary import Duration, RepoId
+from bot.vocabulary import RepoId
 
 MAX_LINES_AT_ONCE = 7
 """The most entries that are printed when several appear together."""
@@ -28,8 +29,6 @@ COOLDOWN_FACTOR = 10
 """The pause after a check lasts this many times as long as the check itself, which reads every item."""
 MAX_COOLDOWN_SECONDS = 10
 """The upper limit of the pause after a check."""
-REPAIR_NOTICE_DELAY = Duration(90_000)
-"""How long a repair waits before it is announced. An idle runner takes it sooner, and then needs nobody."""
 
 
 class NeedsTracker:
@@ -37,10 +36,12 @@ class NeedsTracker:
 
     def __init__(self) -> None:
         self._known_keys: set[str] = set()
-        self._announced_heads: dict[str, str | None] = {}
-        """For the key of each review that was announced, the newest commit while it was known."""
+        self._announced_heads: dict[str, list[str | None]] = {}
+        """For the key of each review that was announced, the newest commits while it was known."""
 
-    def describe_new_needs(self, audience: Audience, synced_repos: Collection[RepoId]) -> list[str]:
+    def describe_new_needs(
+        self, audience: Audience, live: LiveFacts, synced_repos: Collection[RepoId]
+    ) -> list[str]:
         """Return a line for each entry that needs a person and has not been announced.
 
         Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while
@@ -48,7 +49,7 @@ class NeedsTracker:
         """
         entries = [
             entry
-            for entry in list_needs(audience)
+            for entry in list_needs(audience, live)
             if not entry.item or entry.item.repo in synced_repos
             if entry.key in self._known_keys or self._is_news(entry, audience)
         ]
@@ -56,7 +57,7 @@ class NeedsTracker:
         self._known_keys = {entry.key for entry in entries}
         for entry in entries:
             if entry.rule is Wait.REVIEW and entry.item:
-                self._announced_heads[entry.key] = audience.state.heads.get(entry.item)
+                self._announced_heads[entry.key] = _list_heads(entry, audience)
         lines = [
             collapse_whitespace(strip_github_markup(describe_entry(entry, audience)))
             for entry in new_entries[:MAX_LINES_AT_ONCE]
@@ -72,13 +73,13 @@ class NeedsTracker:
 
         A pull request that waits for a review again is news only if it has a new commit.
         """
-        state = audience.state
-        if entry.repair:
-            now = audience.now or state.recorded_at
-            return now - entry.repair.since >= REPAIR_NOTICE_DELAY
         if entry.item and entry.key in self._announced_heads:
-            return state.heads.get(entry.item) != self._announced_heads[entry.key]
+            return _list_heads(entry, audience) != self._announced_heads[entry.key]
         return True
+
+
+def _list_heads(review: Entry, audience: Audience) -> list[str | None]:
+    return [audience.state.heads.get(pull) for pull in review.pulls or [review.item] if pull]
 
 
 class NeedsPrinter:
@@ -99,9 +100,10 @@ class NeedsPrinter:
             audience = Audience(
                 state, ports.history.get_text, bot.settings.github_url, now=ports.now()
             )
+            live = bot.runs.collect_live_facts()
             self._synced_repos |= self._find_up_to_date_repos()
             lines = await asyncio.to_thread(
-                self._tracker.describe_new_needs, audience, self._synced_repos
+                self._tracker.describe_new_needs, audience, live, self._synced_repos
             )
             self.fault = None
             for line in lines:
@@ -110,7 +112,8 @@ class NeedsPrinter:
                 min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS)
             )
             while bot.state is state and time.monotonic() < started_at + MAX_CHECK_INTERVAL_SECONDS:
-                if self._find_up_to_date_repos() - self._synced_repos:
+                has_caught_up = self._find_up_to_date_repos() - self._synced_repos
+                if has_caught_up or bot.runs.collect_live_facts() != live:
                     break
                 await asyncio.sleep(POLL_INTERVAL_SECONDS)
 

@@ -147,7 +147,6 @@ def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> PageData:
         ],
         "profiles": [entry.name for entry in groups["profiles"]],
         "stopped": list_items("stopped"),
-        "reviews": _build_review_rows(list_items("reviews"), viewer),
         "drafts": [build_draft_row(name, viewer) | {"text": None} for name in proposals],
         "dropped": [
             build_entry_row(entry, viewer) for entry in groups["dropped"][:MAX_ROWS_PER_GROUP]
@@ -155,7 +154,36 @@ def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> PageData:
     }
     return {
         group: _wrap_rows_with_total(listed, len(groups[group])) for group, listed in rows.items()
-    }
+    } | {"reviews": _describe_reviews(groups["reviews"], viewer)}
+
+
+def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> PageData:
+    """Describe what waits for a review: all pull requests as ``rows``, and the ``plans`` that are reviewed as a whole.
+
+    Pages show a plan in place of the rows that are ``in_plan``.
+    """
+    pulls = _list_pulls_to_review(entries)
+    pulls_in_plans = {pull for entry in entries for pull in entry.pulls}
+    shown_pulls = pulls[:MAX_ROWS_PER_GROUP]
+    rows = [
+        row | {"in_plan": pull in pulls_in_plans}
+        for pull, row in zip(shown_pulls, _build_review_rows(shown_pulls, viewer), strict=True)
+    ]
+    plans = [
+        {
+            "item": viewer.describe_item(entry.item),
+            "pull_requests": len(entry.pulls),
+            "is_being_merged": False,
+        }
+        for entry in entries
+        if entry.item and entry.pulls
+    ]
+    return _wrap_rows_with_total(rows, len(pulls)) | {"plans": plans}
+
+
+def _list_pulls_to_review(entries: Sequence[Entry]) -> list[IssueId]:
+    reviews = (entry for entry in entries if entry.rule is Wait.REVIEW)
+    return [pull for entry in reviews for pull in entry.pulls or [entry.item] if pull]
 
 
 def group_plan_needs(plan: PlanPresenter) -> PageData:
@@ -164,7 +192,8 @@ def group_plan_needs(plan: PlanPresenter) -> PageData:
     planned = {plan.master, *plan.rollup.open}
     plan_signals = list_need_signals(planned, audience)
     return group_needs(
-        plan.viewer, collect_needs(plan_signals, audience, planned | find_open_pulls(plan))
+        plan.viewer,
+        collect_needs(plan_signals, audience, plan.viewer.live, planned | find_open_pulls(plan)),
     )
 
 
@@ -204,7 +233,7 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
     others = select_brief_lines(
         [signal for signal in all_signals if signal.rule not in NEED_GROUPS]
     )
-    entries = collect_needs(all_signals, audience)
+    entries = collect_needs(all_signals, audience, viewer.live)
     lines = select_brief_entries(
         [entry for entry in entries if entry.item] + list_advice(all_signals)
     )
@@ -236,7 +265,7 @@ def _list_plans_to_review(
 
     The key ``is_being_merged`` says that the plan's request to merge waits for each of those pull requests.
     """
-    waiting = {entry.item for entry in entries if entry.item and entry.rule is Wait.REVIEW}
+    waiting = {*_list_pulls_to_review(entries)}
     pulls_by_plan = {plan: waiting & find_open_pulls(plan) for plan in plans if waiting}
     return [
         {

@@ -1,5 +1,7 @@
 """The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
 
+from dataclasses import replace
+
 from bot.dashboard.actions import describe_open_question
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.pages.runs import describe_run
@@ -9,12 +11,16 @@ from bot.dashboard.starting.offers import (
     may_start_agents,
     offer_buttons,
 )
+from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.runs.service.requesting import is_plan
+from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.texts import render_turn_with_mover
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
@@ -63,6 +69,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
         **_describe_text(viewer, item, with_note=False),
         "status": standing.status.value,
         "reasons": [strip_markdown(reason) for reason in reasons],
+        "turn": await run_in_thread(_describe_turn, viewer, item),
         "is_plan": item in work.masters,
         "can_be_closed": is_finished_plan(item, work),
         "buttons": buttons | {"run": buttons["run"] or is_withdrawn},
@@ -76,6 +83,17 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
         "attempts": [],
         **(await describe_run(viewer, parts, item) if has_run else {}),
     }
+
+
+def _describe_turn(viewer: Viewer, item: IssueId) -> PageData | None:
+    """Say whose turn it is at ``item``, unless agents were not asked to do it or it only waits for other work."""
+    untitled = replace(viewer.audience, words=lambda _: None)
+    finder = TurnFinder(untitled.work, viewer.live)
+    turn = finder.find_turn(item) if item in finder.asked_work else None
+    if turn is None or turn.cause is TurnCause.BLOCKED:
+        return None
+    words = render_turn_with_mover(turn, untitled, untitled.state.policy.language)
+    return {"who": turn.mover.value, "cause": turn.cause.value, "words": str(words)}
 
 
 async def _show_text_to_approve(viewer: Viewer, request: Request) -> PageData:

@@ -7,15 +7,29 @@ from collections.abc import Collection, Iterator, Sequence
 from enum import StrEnum
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_signals, render_signal
-from bot.features.awareness.reviews import find_pulls_awaiting_review
+from bot.features.awareness.ranking import (
+    MAX_NAMED_ITEMS,
+    TEXTS,
+    choose_line_positions,
+    list_signals,
+    render_signal,
+)
+from bot.features.awareness.reviews import (
+    count_unfinished_issues,
+    find_pulls_awaiting_review,
+    group_by_reviewed_item,
+)
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
-from bot.features.awareness.waiting_repairs import WaitingRepair, find_waiting_repairs
+from bot.features.awareness.stalls import group_stalls
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.pin_texts import describe_pin_stage
 from bot.features.merging.texts import describe_stage
 from bot.features.runs.limits import build_budget
+from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.live_facts import LiveFacts
+from bot.features.runs.turns.texts import render_turn
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
@@ -24,19 +38,19 @@ from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     PROFILE_ACCOUNTS,
-    InterventionReason,
-    find_intervention_reason,
 )
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
-from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.repairs import get_repair_state, list_repair_causes
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Instant, IssueId, Language
 from bot.work.status import is_open_issue_in_served_repo
+from bot.work.stops import has_own_stop
 
 
 class Wait(StrEnum):
@@ -47,6 +61,8 @@ class Wait(StrEnum):
     PAUSED = "paused"
     STOPPED = "stopped"
     MANUAL_STEP = "manual-step"
+    STALLED = "stalled"
+    """Agents' work waits for a person, for a cause that no other kind reports."""
     REPAIR = "repair"
     PIN = "pin"
     REVIEW = "review"
@@ -70,20 +86,28 @@ class Entry:
     name: str = ""
     """The name of the paused profile or of the proposed draft, and otherwise empty."""
     signal: AwarenessSignal | None = None
-    repair: WaitingRepair | None = None
+    turns: tuple[Turn, ...] = ()
+    """The turns of a stall or a waiting repair. They all have the same cause."""
+    pulls: tuple[IssueId, ...] = ()
+    """The pull requests in merge order, if ``item`` is a plan that is reviewed as a whole."""
+    unfinished_count: int = 0
+    """How many issues of that plan are not part of the review yet."""
+    review_url: str = ""
+    """The address of that plan's review page, if a dashboard runs."""
 
 
-def list_needs(audience: Audience) -> list[Entry]:
+def list_needs(audience: Audience, live: LiveFacts) -> list[Entry]:
     """List everything that needs the user, the most urgent first.
 
     This reads every item, so call it outside the event loop.
     """
-    return collect_needs(list_signals(audience), audience)
+    return collect_needs(list_signals(audience), audience, live)
 
 
 def collect_needs(
     ranked_signals: Sequence[AwarenessSignal],
     audience: Audience,
+    live: LiveFacts,
     within: Collection[IssueId] | None = None,
 ) -> list[Entry]:
     """List what needs the user: those of ``ranked_signals`` that stop work, and the needs that are no signals.
@@ -112,22 +136,52 @@ def collect_needs(
             entries.append(_build_stopped_entry(item, state))
     entries += _list_due_manual_steps(issues, work)
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
-    for repair in find_waiting_repairs(pulls, work):
-        key = _build_entry_key(Wait.REPAIR, repair.pull)
-        entries.append(Entry(key, Wait.REPAIR, repair.pull, repair.since, repair=repair))
+    finder = TurnFinder(work.model, live)
+    paused_profiles = {entry.name for entry in entries if entry.rule is Wait.PAUSED}
+    for subject, turns in group_stalls(finder, work, paused_profiles, within).items():
+        entries.append(_build_stall_entry(subject, turns, work))
     pin_entries = [*_find_held_up_pins(pulls, state)]
     entries += pin_entries
     # The entry for a request to merge would say the same again.
     pulls -= {
         entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)
     }
-    for pull in find_pulls_awaiting_review(pulls, work):
-        key = _build_review_key(pull, state)
-        entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
+    entries += _list_reviews(find_pulls_awaiting_review(pulls, work, finder), finder, live)
     for name, draft in find_proposals(audience, within):
         key = _build_entry_key(Wait.PROPOSAL, name)
         entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name))
     return entries
+
+
+def _build_stall_entry(subject: tuple[object, ...], turns: Sequence[Turn], work: OpenWork) -> Entry:
+    first = turns[0]
+    if first.cause is TurnCause.NO_RUNNER and first.pull:
+        since = min(cause.at for cause in list_repair_causes(first.pull, work.state))
+        key = _build_entry_key(Wait.REPAIR, first.pull)
+        return Entry(key, Wait.REPAIR, first.pull, since, turns=(first,))
+    since = max(work.get_ready_since(turn.item) for turn in turns)
+    key = _build_entry_key(Wait.STALLED, *subject)
+    return Entry(key, Wait.STALLED, first.item, since, turns=tuple(turns))
+
+
+def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts) -> Iterator[Entry]:
+    """Yield one entry for each plan that is reviewed as a whole, and one for each of the other ``pulls``."""
+    state = finder.work.state
+    for item, own_pulls in group_by_reviewed_item(pulls, finder).items():
+        since = max(state.items[pull].created_at for pull in own_pulls)
+        if item in own_pulls:
+            yield Entry(_build_review_key(item, state), Wait.REVIEW, item, since)
+            continue
+        page = f"/review/{state.repositories[item.repo].snapshot.name}/{item.number}"
+        yield Entry(
+            key=_build_entry_key(Wait.REVIEW, item),
+            rule=Wait.REVIEW,
+            item=item,
+            since=since,
+            pulls=tuple(own_pulls),
+            unfinished_count=count_unfinished_issues(item, finder),
+            review_url=live.dashboard_url + page if live.dashboard_url else "",
+        )
 
 
 def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Entry]:
@@ -191,15 +245,29 @@ def describe_entry(
         repository = state.repositories[entry.item.repo].snapshot.name
         pages = f"{audience.pages}/{repository}"
         number = entry.item.number
-        if entry.rule is Wait.REVIEW:
+        if entry.pulls:
+            text = texts.plan_review(
+                item=item,
+                name=str(audience.render_short_name(entry.item)),
+                pulls=_name_items(entry.pulls, audience, language),
+                unfinished=entry.unfinished_count,
+                address=Markdown(entry.review_url),
+            )
+        elif entry.rule is Wait.REVIEW:
             address = Markdown(f"{pages}/pull/{number}")
             text = _describe_review(entry.item, address, audience, language)
         elif entry.rule is Wait.PIN:
             words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
             text = texts.pin(item=item, words=words or "")
-        elif entry.repair:
-            name = str(audience.render_short_name(entry.repair.run_target))
-            text = texts.repair(item=item, name=name, profile=entry.repair.profile)
+        elif entry.rule is Wait.REPAIR:
+            name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
+            text = texts.repair(item=item, name=name, profile=entry.turns[0].profile)
+        elif entry.rule is Wait.STALLED:
+            first, *others = entry.turns
+            text = texts.stalled(
+                text=render_turn(first, audience, language),
+                others=_name_items([turn.item for turn in others], audience, language),
+            )
         elif entry.rule is Wait.MANUAL_STEP:
             text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
         elif entry.rule is Wait.PROPOSAL:
@@ -209,6 +277,17 @@ def describe_entry(
         else:
             text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)))
     return str(texts.with_more(text=text, more=more))
+
+
+def _name_items(items: Sequence[IssueId], audience: Audience, language: Language) -> Markdown:
+    names = Markdown(", ").join(map(audience.render_item_link, items[:MAX_NAMED_ITEMS]))
+    return TEXTS[language].some(names=names, rest=len(items[MAX_NAMED_ITEMS:]))
+
+
+def _find_run_target(issue: IssueId, audience: Audience) -> IssueId:
+    """Return the item to name in ``ecos run``: the plan of the joint run of ``issue``, or else the issue."""
+    member = JOINT_RUN_MEMBERS.of(audience.state).get(issue)
+    return member.plan if member and audience.can_see_item(member.plan) else issue
 
 
 def _describe_review(
@@ -264,7 +343,7 @@ def find_proposals(
 
 def is_stopped(item: IssueId, state: State) -> bool:
     """Return whether a person stopped the agent run of ``item``, and its agent has ended."""
-    if find_intervention_reason(item, state) is not InterventionReason.STOPPED:
+    if not has_own_stop(item, state):
         return False
     return is_open_issue_in_served_repo(item, state) and not AGENT_RUNS.of(state)[item].is_running
 

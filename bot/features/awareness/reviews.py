@@ -1,24 +1,23 @@
 """Finds the pull requests that wait for a person's review."""
 
+from collections import defaultdict
 from collections.abc import Iterable
+from functools import cache, partial
+from itertools import chain
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.runs.joint_progress import MAX_IDLE_TIME, find_advancing_joint_plans
+from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.pulls import find_pull_cause
 from bot.orchestrator.say.merge_ordering import compute_merge_order
-from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
-from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     is_agent_pull,
-    is_repair_given_up,
-    list_open_repair_requests,
-    list_repair_causes,
 )
-from bot.state.model import State
 from bot.vocabulary import IssueId
-from bot.work.joint import map_issues_to_joint_plans
-from bot.work.reasons import Status
+from bot.work.plan import compute_progress, find_contained_work
+from bot.work.status import WorkModel
 
 MAX_PULLS_IN_MERGE_ORDER = 50
 """The maximum number of pull requests that are sorted into merge order, which is slow.
@@ -27,7 +26,9 @@ The remaining ones follow in the order of their rank.
 """
 
 
-def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
+def find_pulls_awaiting_review(
+    items: Iterable[IssueId], work: OpenWork, finder: TurnFinder
+) -> list[IssueId]:
     """Return the pull requests among ``items`` that wait for a review, in merge order.
 
     Where the merge order leaves a choice, those of agents come first, then those for a plan, then those of
@@ -35,7 +36,7 @@ def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork) -> list
     """
     state = work.state
     pulls = {item for item in items if _is_awaiting_review(item, work)}
-    pulls -= _find_growing_pulls(pulls, work)
+    pulls -= _find_growing_pulls(pulls, finder)
     if len(pulls) < 2:
         return [*pulls]
     planned = work.collect_with_awaited(filter(work.audience.is_open, work.masters))
@@ -61,66 +62,87 @@ def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork) -> list
 def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
     """Return whether it is a reviewer's turn to look at ``pull``.
 
-    A draft counts if an agent or a bot made it, since agents hand in their work as drafts. A pull request
-    with a request to merge counts too, so that whoever asked for the merge sees what has become of it.
+    A pull request with a request to merge counts too, so that whoever asked for the merge sees what has become of it.
     """
-    state = work.state
-    snapshot = state.items.get(pull)
+    snapshot = work.state.items.get(pull)
     if snapshot is None or not snapshot.is_open_pull or pull.repo not in work.watched_repositories:
         return False
-    if find_merge_request(pull, state):
+    if find_merge_request(pull, work.state):
         return True
-    if is_agent_pull(pull, state):
-        if (
-            list_repair_causes(pull, state)
-            or is_repair_given_up(pull, state)
-            or _is_waiting_for_ci(pull, state)
-        ):
-            return False
-    elif snapshot.draft and not snapshot.author.bot:
-        return False
-    has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
-    return not has_change_request and work.model.get_status(pull) is not Status.ON_HOLD
+    return find_pull_cause(pull, work.model) is TurnCause.REVIEW
 
 
-def _find_growing_pulls(pulls: Iterable[IssueId], work: OpenWork) -> set[IssueId]:
+def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[IssueId]:
     """Return those of ``pulls`` that belong to a joint run which goes on by itself, or after an answer.
 
     A pull request with a request to merge is left out, since its review is over.
     """
-    state = work.state
-    members = JOINT_RUN_MEMBERS.of(state)
-    if not members:
+    work = finder.work
+    plans = {pull: plan for pull in pulls if (plan := _find_joint_plan(pull, work))}
+    if not plans:
         return set()
-    advancing_plans = find_advancing_joint_plans(work.model, work.audience.now)
-    growing = set()
-    unfinished_plans = advancing_plans | _find_plans_with_questions(work)
-    for pull in pulls:
-        # ecos may read a new pull request before its runner reports which issue has joined it.
-        issues = (*list_pull_members(pull, state), *work.model.get_neighbours(pull).closes)
-        plans = {members[issue].plan for issue in issues if issue in members}
-        if plans & unfinished_plans and not find_merge_request(pull, state):
-            growing.add(pull)
-    return growing
+    members = JOINT_RUN_MEMBERS.of(work.state)
+    unfinished_plans = set()
+    for issue in finder.asked_work:
+        plan = members[issue].plan if issue in members else finder.joint_runs.find_plan(issue)
+        if plan and plan not in unfinished_plans and _will_add_commit(finder.find_turn(issue)):
+            unfinished_plans.add(plan)
+    return {
+        pull
+        for pull, plan in plans.items()
+        if plan in unfinished_plans and not find_merge_request(pull, work.state)
+    }
 
 
-def _find_plans_with_questions(work: OpenWork) -> set[IssueId]:
-    """Return the plans whose joint run has an open question, or an answer that a runner is about to act on."""
-    now = work.audience.now
-    plans = set()
-    for issue, plan in map_issues_to_joint_plans(work.model).items():
-        question = find_unsettled_question(issue, work.state)
-        if question is None or not work.audience.can_see_item(issue):
-            continue
-        if question.answer is None or (now and now - question.answer.at < MAX_IDLE_TIME):
-            plans.add(plan)
-    return plans
+def _will_add_commit(turn: Turn) -> bool:
+    if turn.cause is TurnCause.MERGING:  # That merge may wait for the review of the others.
+        return False
+    return turn.can_go_on or turn.cause is TurnCause.QUESTION
 
 
-def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
-    """Return whether a check of ``pull`` did not start, or failed because of the base.
+def _find_joint_plan(pull: IssueId, work: WorkModel) -> IssueId | None:
+    """Return the plan to whose joint run ``pull`` belongs, or None."""
+    members = JOINT_RUN_MEMBERS.of(work.state)
+    if not members:
+        return None
+    # ecos may read a new pull request before its runner reports which issue has joined it.
+    issues = (*list_pull_members(pull, work.state), *work.get_neighbours(pull).closes)
+    return next((members[issue].plan for issue in issues if issue in members), None)
 
-    Such a cause is reported in a line of its own in the brief.
+
+def group_by_reviewed_item(
+    pulls: Iterable[IssueId], finder: TurnFinder
+) -> dict[IssueId, list[IssueId]]:
+    """Map each plan that is reviewed as a whole to its ``pulls``, and each other pull request to itself.
+
+    Such a plan runs together, or has nothing left but the review of agents' pull requests.
     """
-    blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
-    return bool(blames - {CheckFailureCause.WORK, CheckFailureCause.DEPENDENCY_UNMERGED})
+    work = finder.work
+    count_unfinished = cache(partial(count_unfinished_issues, finder=finder))
+    groups = defaultdict[IssueId, list[IssueId]](list)
+    for pull in pulls:
+        plan = _find_joint_plan(pull, work)
+        if plan is None and is_agent_pull(pull, work.state):
+            issues = work.get_neighbours(pull).closes
+            masters = work.masters.intersection(chain(*map(work.find_containing_items, issues)))
+            plan = min((master for master in masters if not count_unfinished(master)), default=None)
+        if (
+            plan is None
+            or not work.sees(plan.repo)
+            or not work.is_open(plan)
+            or find_merge_request(pull, work.state)
+        ):
+            plan = pull
+        groups[plan].append(pull)
+    return groups
+
+
+def count_unfinished_issues(plan: IssueId, finder: TurnFinder) -> int:
+    """Count the open issues of ``plan`` that have neither a pull request nor an agent's word that they need none."""
+    work = finder.work
+    turns = (
+        finder.find_turn(item)
+        for item in find_contained_work(plan, work)
+        if work.is_open(item) and not compute_progress(item, work).items
+    )
+    return sum(turn.pull is None and turn.cause is not TurnCause.DROP_PROPOSED for turn in turns)

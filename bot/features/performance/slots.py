@@ -7,12 +7,10 @@ it.
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.features.claims.barriers import (
-    collect_required_skills,
-    collect_roster_skills,
-    find_policy_barrier,
-)
 from bot.features.performance.progress import NO_WORK_STATUS, StatusTracker
+from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.eligibility import Eligibility
+from bot.features.runs.turns.live_facts import Runner
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.approvals import find_current_approval
@@ -23,7 +21,6 @@ from bot.state.feature_tables.attempts import (
     AttemptBooking,
     ProfileAccount,
     find_attempt,
-    find_intervention_reason,
 )
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, ItemState, RepoId, UserId
@@ -254,25 +251,23 @@ class SlotTracker:
 
     def _can_runner_take(self, runner: _TrackedRunner, item: IssueId) -> bool:
         state = self._status_tracker.state
-        skills = runner.aim[1]
         if not self._status_tracker.status.get(item, NO_WORK_STATUS).ready:
             return False
         if runner.planned is not None and item not in runner.planned:
-            return False
-        is_author_trusted = (item.repo, state.items[item].author.id) in self._trusted_authors
-        if not (is_author_trusted or find_current_approval(item, state)):
-            return False
-        if find_policy_barrier(item, state) or find_intervention_reason(item, state):
             return False
         agent = find_agent_by_name(runner.profile, state)
         if agent is None or (
             agent.repositories and item.repo not in find_agent_repositories(agent, state)
         ):
             return False
-        required = skills and collect_required_skills(
-            item, {*collect_roster_skills(state), *skills}, state
-        )
-        return not required or not {*required}.isdisjoint(skills)
+        described = Runner(runner.profile, skills=tuple(runner.aim[1]))
+        return not Eligibility(state, described, self._guess_text_obstacle).find_obstacle(item)
+
+    def _guess_text_obstacle(self, item: IssueId) -> TurnCause | None:
+        state = self._status_tracker.state
+        is_author_trusted = (item.repo, state.items[item].author.id) in self._trusted_authors
+        is_trusted = is_author_trusted or find_current_approval(item, state)
+        return None if is_trusted else TurnCause.UNVOUCHED
 
 
 def _find_attempt(item: IssueId, profile: str, token: Index, state: State) -> AgentAttempt | None:

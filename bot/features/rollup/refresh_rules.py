@@ -21,8 +21,6 @@ from bot.record.text import Span
 from bot.state import repo_settings, table
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
-    InterventionReason,
-    find_intervention_reason,
 )
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
@@ -32,6 +30,7 @@ from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, Relation, TextId
+from bot.work.stops import has_own_stop
 
 
 def list_roll_up_refreshes(
@@ -107,17 +106,8 @@ def _find_items_with_changed_holder(changes: DecisionChanges) -> Iterator[IssueI
 
 def _find_stopped_or_resumed_items(changes: DecisionChanges) -> Iterator[IssueId]:
     """Yield the issues whose agent run was stopped, or allowed again."""
-    states = changes.before, changes.after
-    for item in AGENT_RUNS.find_changed_keys(*states):
-        if (
-            len(
-                {
-                    find_intervention_reason(item, state) is InterventionReason.STOPPED
-                    for state in states
-                }
-            )
-            > 1
-        ):
+    for item in AGENT_RUNS.find_changed_keys(changes.before, changes.after):
+        if has_own_stop(item, changes.before) != has_own_stop(item, changes.after):
             yield item
 
 

@@ -489,6 +489,8 @@ class RunListing(Struct, frozen=True):
     """The agent runs of open issues."""
     ended: tuple[str, ...]
     """Those of the request's ``workspaces`` whose issue is closed or gone."""
+    can_go_on: bool = False
+    """Whether a run or a merge can make progress without a person. An older bot does not say."""
 
 
 class Set(Arguments, frozen=True):

@@ -5,7 +5,6 @@ In a joint run, the issues of a plan share one pull request per repository. This
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
-from enum import StrEnum
 
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.runs.branches import build_joint_branch_name
@@ -18,6 +17,7 @@ from bot.features.runs.joint_facts import (
     TogetherChosen,
     WorkDelivered,
 )
+from bot.features.runs.turn import TurnCause
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -40,21 +40,11 @@ from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.work.graph import find_reachable
 from bot.work.joint import (
-    can_begin_in_joint_run,
     list_unmerged_prerequisites,
     map_issues_to_joint_plans,
 )
-from bot.work.status import WorkModel, build_work_for_readers
+from bot.work.status import build_work_for_readers
 from bot.work.status_inputs import find_items_to_read_for_status
-
-
-class Wait(StrEnum):
-    """The reason why an issue of a joint run cannot begin now."""
-
-    NEXT_ROUND = "next-round"
-    """Starting the issue now would make two pull requests wait for each other."""
-    CLOSED_PULL = "closed-pull"
-    """The run's pull request in its repository was closed, and a person has not yet said how to go on."""
 
 
 def decide_together(inbound: Inbound, situation: Situation) -> Decision:
@@ -67,7 +57,7 @@ def decide_together(inbound: Inbound, situation: Situation) -> Decision:
 
 def find_joint_wait_reason(
     issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
-) -> Wait | None:
+) -> TurnCause | None:
     """Return why ``issue`` must not begin in the joint run of ``plan`` now, or None if it may.
 
     ``basis`` lists the issues that ``issue`` builds on.
@@ -75,23 +65,12 @@ def find_joint_wait_reason(
     closed_pull = find_closed_pull(plan, issue.repo, state)
     # The first issue of a closed pull request goes on, so that a person is asked about it there.
     if closed_pull and find_first_member(closed_pull, state) != issue:
-        return Wait.CLOSED_PULL
+        return TurnCause.CLOSED_PULL
     graph = map_needed_repositories(plan, state)
     for needed_pull in _list_unmerged_basis_pulls(issue, basis, state):
         if issue.repo in find_reachable(needed_pull.repo, graph.__getitem__):
-            return Wait.NEXT_ROUND
+            return TurnCause.NEXT_ROUND
     return None
-
-
-def map_issues_waiting_for_next_round(work: WorkModel) -> dict[IssueId, IssueId]:
-    """Return the issues that wait only for the next round of their joint run, each mapped to its plan."""
-    return {
-        issue: plan
-        for issue, plan in map_issues_to_joint_plans(work).items()
-        if can_begin_in_joint_run(issue, plan, work)
-        if find_joint_wait_reason(issue, plan, list_unmerged_prerequisites(issue, work), work.state)
-        is Wait.NEXT_ROUND
-    }
 
 
 def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
@@ -159,19 +138,19 @@ def _list_unmerged_basis_pulls(
     return tuple(sorted(unmerged))
 
 
-def is_joint_start_allowed(
-    issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
+def is_start_in_chosen_run(
+    issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State
 ) -> bool:
-    """Return whether ``issue`` may begin in the joint run of ``plan``, building on the issues ``basis``.
+    """Return whether ``issue`` is to begin in the joint run of ``plan`` on top of ``basis``, or alone if that is None.
 
     This checks again, against the state of the log, what the service saw when it chose ``issue``.
     """
-    if not has_active_joint_run(plan, state):
-        return False
+    if plan is None:
+        return issue not in map_issues_to_joint_plans(build_work_for_readers(state, None))
     members = list_run_members(plan, state)
-    if not all(blocker in members and find_joined_pull(blocker, state) for blocker in basis):
-        return False
-    return find_joint_wait_reason(issue, plan, basis, state) is None
+    return has_active_joint_run(plan, state) and all(
+        blocker in members and find_joined_pull(blocker, state) for blocker in basis
+    )
 
 
 def decide_member_start(

@@ -4,8 +4,7 @@ A running attempt reserves its whole allowance, so that parallel attempts cannot
 limit.
 """
 
-from enum import StrEnum
-
+from bot.features.runs.turn import TurnCause
 from bot.frozen import dataclass
 from bot.record.clients import BASE_FAULTS
 from bot.state.feature_tables.agents import build_roster
@@ -39,19 +38,6 @@ A new attempt then needs a larger remainder, since the running attempts may leav
 """
 
 
-class StartObstacle(StrEnum):
-    """The pause, backoff or limit that keeps a runner from starting an attempt."""
-
-    PAUSED = "paused"
-    BACKOFF = "backoff"
-    BASE = "base"
-    DAILY_ATTEMPTS = "daily_attempts"
-    DAILY_MINUTES = "daily_minutes"
-    DAILY_DOLLARS = "daily_dollars"
-    SLOTS_PER_REPOSITORY = "slots_per_repository"
-    OPEN_PULL_REQUESTS = "open_pull_requests"
-
-
 @dataclass(frozen=True, slots=True)
 class ProfileBudget:
     """The limits that apply to an agent profile, and how much of them is used at the time ``now``."""
@@ -73,16 +59,16 @@ class ProfileBudget:
             return ProfilePause()
         return pause if pause and pause.is_in_force(self.now) else None
 
-    def find_runner_obstacle(self, runner: str) -> StartObstacle | None:
+    def find_runner_obstacle(self, runner: str) -> TurnCause | None:
         """Return why ``runner`` may not start any attempt at all, or None if it may."""
         if self.pause and self.pause.only is None:
-            return StartObstacle.PAUSED
+            return TurnCause.PAUSED
         if self.find_backoff(runner, None):
-            return StartObstacle.BACKOFF
+            return TurnCause.BACKOFF
         return self._find_reached_daily_limit()
 
     @property
-    def exhausted_daily_limit(self) -> StartObstacle | None:
+    def exhausted_daily_limit(self) -> TurnCause | None:
         """The daily limit that keeps the profile idle until tomorrow, or None.
 
         It is None while an attempt is running, since that attempt may leave some of its allowance unused.
@@ -94,9 +80,9 @@ class ProfileBudget:
         attempts = get_usage_today(self.account, self.now).attempts + len(self.account.running)
         return not self._is_limit_reached("daily_attempts", attempts)
 
-    def _find_reached_daily_limit(self) -> StartObstacle | None:
+    def _find_reached_daily_limit(self) -> TurnCause | None:
         if not self.has_attempts_left_today:
-            return StartObstacle.DAILY_ATTEMPTS
+            return TurnCause.DAILY_ATTEMPTS
         divisor = (
             MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.account.running else MIN_ALLOWANCE_DIVISOR
         )
@@ -107,26 +93,24 @@ class ProfileBudget:
                     self.limits[f"daily_{limit_name}"],
                 )
                 if remaining < max(1, full_allowance // divisor):
-                    return StartObstacle(f"daily_{limit_name}")
+                    return TurnCause(f"daily_{limit_name}")
         return None
 
     def find_issue_obstacle(
         self, runner: str, item: IssueId, *, is_named: bool
-    ) -> StartObstacle | None:
+    ) -> TurnCause | None:
         """Return the pause or backoff after a fault that keeps ``runner`` from starting ``item``, or None.
 
         ``is_named`` is true if a person started the runner for this very issue.
         """
         if self.pause and self.pause.only == item:
-            return StartObstacle.PAUSED
+            return TurnCause.PAUSED
         if (backoff := self.find_backoff(runner, item.repo)) is None:
             return None
         if backoff.cause not in BASE_FAULTS:
-            return StartObstacle.BACKOFF
+            return TurnCause.BACKOFF
         is_requested = is_named or is_requested_despite_failing_base(item, self.state)
-        return (
-            None if is_requested or self._has_untried_repair_request(item) else StartObstacle.BASE
-        )
+        return None if is_requested or self._has_untried_repair_request(item) else TurnCause.BASE
 
     def _has_untried_repair_request(self, item: IssueId) -> bool:
         """Return whether a person asked for a repair of ``item``, and no attempt has failed on the base
@@ -146,7 +130,7 @@ class ProfileBudget:
 
     def find_repository_obstacle(
         self, repo: RepoId, closed_pull_count: int | None
-    ) -> StartObstacle | None:
+    ) -> TurnCause | None:
         """Return the limit on slots or on open pull requests that forbids another attempt in ``repo``, or None.
 
         ``closed_pull_count`` is the number of the profile's pull requests that are closed, as in
@@ -156,14 +140,14 @@ class ProfileBudget:
             booking.item.repo == repo for booking in list_running_bookings(self.state)
         )
         if self._is_limit_reached("slots_per_repository", attempts_in_repo):
-            return StartObstacle.SLOTS_PER_REPOSITORY
+            return TurnCause.SLOTS_PER_REPOSITORY
         upcoming_pull_count = sum(
             not (booking.turn or booking.shares_pull) for booking in self.account.running
         )
         if closed_pull_count is not None and self._is_limit_reached(
             "open_pull_requests", self.account.opened - closed_pull_count + upcoming_pull_count
         ):
-            return StartObstacle.OPEN_PULL_REQUESTS
+            return TurnCause.OPEN_PULL_REQUESTS
         return None
 
     def find_need_for_person(self, run: Run, *, is_repair: bool) -> InterventionReason | None:

@@ -33,8 +33,9 @@ from bot.features.runs.facts import (
     get_run_for_next_attempt,
 )
 from bot.features.runs.joint_facts import TogetherCalled
-from bot.features.runs.limits import build_budget, has_running_attempt
+from bot.features.runs.limits import build_budget
 from bot.features.runs.pin_facts import deliver_result
+from bot.features.runs.turns.guard import StartGuard
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -53,7 +54,6 @@ from bot.state.feature_tables.attempts import (
     Run,
     find_attempt,
     find_booking,
-    find_intervention_reason,
     pick_larger_cost,
 )
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
@@ -66,6 +66,8 @@ from bot.state.feature_tables.repairs import (
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
+from bot.work.graph import find_reachable
+from bot.work.status import build_work_for_readers
 
 MAX_HEARTBEAT_INTERVAL = Duration(60_000)
 """The longest interval between two heartbeats of an attempt in the log."""
@@ -133,20 +135,17 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     slot = call.by.instance
     budget = build_budget(profile, state, now, call.declared)
     is_repair = call.pull is not None
-    is_busy = has_running_attempt(item, state) or any(
-        other.slot == slot for other in budget.account.running
-    )
-    if is_busy or find_intervention_reason(item, state) or budget.find_runner_obstacle(call.runner):
+    is_slot_busy = any(other.slot == slot for other in budget.account.running)
+    if is_slot_busy or budget.find_runner_obstacle(call.runner):
         return EMPTY_DECISION
-    if budget.find_issue_obstacle(call.runner, item, is_named=call.plan == item):
+    guard = StartGuard(budget, call.runner, call.closed, named_issue=call.plan)
+    if guard.find_obstacle(item, call.joint, call.basis, is_repair=is_repair):
         return EMPTY_DECISION
-    if call.joint and not joint_rules.is_joint_start_allowed(item, call.joint, call.basis, state):
-        return EMPTY_DECISION
-    shares_pull = not joint_rules.needs_new_pull(item, call.joint, state)
-    if budget.find_repository_obstacle(
-        item.repo, None if is_repair or shares_pull else call.closed
+    if not is_repair and not joint_rules.is_start_in_chosen_run(
+        item, call.joint, call.basis, state
     ):
         return EMPTY_DECISION
+    shares_pull = not joint_rules.needs_new_pull(item, call.joint, state)
     claim_call = WorkCalled(item, WorkCallVerb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claim_facts := evaluate_work_call(claim_call, state, now), WorkRefused):
         return EMPTY_DECISION
@@ -455,6 +454,10 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         make_item_key,
         (PROFILES_PLACEHOLDER_ITEM, item, *find_closing_items(item, state), *filter(None, pulls)),
     )
+    if isinstance(inbound, StartCalled):
+        # Each plan that contains the issue may be stopped, or run together.
+        work = build_work_for_readers(state, None)
+        yield from map(make_item_key, find_reachable(item, work.find_containing_items))
     if isinstance(inbound, EndCalled):
         yield from (make_item_key(earlier_item) for earlier_item, _ in inbound.given_back)
     if not isinstance(inbound, BeatCalled):

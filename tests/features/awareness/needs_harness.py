@@ -1,5 +1,7 @@
-"""Builds the ``Audience`` for which the list of what needs the user is computed."""
+"""Reads what needs the user, and whose turn it is, from the bot of a harness."""
 
+from bot.features.awareness.needs import list_needs
+from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
 
 
@@ -7,3 +9,11 @@ def view(harness):
     return Audience(
         harness.state, harness.history.get_text, "https://github.com", None, harness.now
     )
+
+
+def read_needs(harness):
+    return list_needs(view(harness), harness.collect_live_facts())
+
+
+def find_turn(harness, item):
+    return TurnFinder(view(harness).work, harness.collect_live_facts()).find_turn(harness.id(item))

@@ -3,18 +3,22 @@
 from bot.cli.client.ledger import LedgerView
 from bot.features.awareness.needs import Wait, list_needs
 from bot.features.claims.tools.arguments import Ask
-from bot.features.runs.joint_progress import MAX_IDLE_TIME
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from tests.features.awareness.needs_harness import view
+from tests.features.awareness.needs_harness import read_needs
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import PROFILE
 
 
-def list_reviews(harness):
+def list_reviews(harness, *, has_runner=True):
+    """List the pull requests that wait for a review, alone or with their plan."""
     harness.settle()
-    return [entry.item for entry in list_needs(view(harness)) if entry.rule is Wait.REVIEW]
+    if has_runner:
+        harness.connect_runner()
+    reviews = (entry for entry in read_needs(harness) if entry.rule is Wait.REVIEW)
+    return [pull for entry in reviews for pull in entry.pulls or [entry.item]]
 
 
 def test_review_is_asked_for_only_after_the_last_issue_has_joined():
@@ -50,14 +54,13 @@ def test_review_is_not_asked_for_before_a_question_of_the_run_is_answered_and_ac
     job = harness.job()
     harness.call(PROFILE, Ask(second, "Grams or kilograms?", job.token))
     harness.end(job, AgentAttemptEnding.NO_CHANGE)
-    harness.wait(MAX_IDLE_TIME + MINUTE)
+    harness.wait(20 * MINUTE)
     assert pull not in list_reviews(harness)
 
     harness.says("anna", second, "Kilograms.")
     assert pull not in list_reviews(harness), "a runner is about to go on"
 
-    harness.wait(MAX_IDLE_TIME)
-    assert pull in list_reviews(harness), "no runner went on"
+    assert pull in list_reviews(harness, has_runner=False), "no runner went on"
 
 
 def test_review_is_asked_for_if_the_remaining_issues_wait_for_a_person():
@@ -80,9 +83,7 @@ def test_review_is_asked_for_if_no_runner_begins_the_remaining_issue():
     pull = harness.id(harness.join(harness.job()))
     assert pull not in list_reviews(harness)
 
-    harness.wait(MAX_IDLE_TIME + MINUTE)
-
-    assert pull in list_reviews(harness)
+    assert pull in list_reviews(harness, has_runner=False)
 
 
 def test_reader_of_the_ledger_asks_for_the_review_although_no_later_entry_is_written():
@@ -94,7 +95,7 @@ def test_reader_of_the_ledger_asks_for_the_review_although_no_later_entry_is_wri
 
     def list_needed_items():
         audience = LedgerView(harness.history, harness.state).build_audience()
-        return [entry.item for entry in list_needs(audience)]
+        return [pull for entry in list_needs(audience, NO_LIVE_FACTS) for pull in entry.pulls]
 
     assert pull in list_needed_items(), "the runner may have stopped long ago"
     harness.job()

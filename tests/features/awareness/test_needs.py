@@ -3,13 +3,13 @@
 import pytest
 
 from bot.cli.scan.report import PlanReport
-from bot.features.awareness.needs import describe_entry, list_needs
+from bot.features.awareness.needs import describe_entry
 from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
-from tests.features.awareness.needs_harness import view
+from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA, RepairHarness
 from tests.features.runs.faults_harness import report_base
@@ -18,7 +18,7 @@ from tests.features.runs.run_harness import CHORE, PROFILE, RunHarness
 
 def list_rules(harness):
     """Leave out the pull request with which each harness begins."""
-    entries = list_needs(view(harness))
+    entries = read_needs(harness)
     return [entry.rule for entry in entries if not entry.item or entry.item.number != 30]
 
 
@@ -29,7 +29,7 @@ def end_build(end, number=None):
 def test_pull_request_is_not_listed_for_review_while_it_needs_repair():
     shift = RepairHarness()
     shift.deliver(draft=True)
-    first = list_needs(view(shift))[0]
+    first = read_needs(shift)[0]
     french = describe_entry(first, view(shift), language=Language.FRENCH)
     assert french.endswith(f"attend votre relecture : https://github.com/{WAZAA}/pull/{NUMBER}")
 
@@ -38,7 +38,7 @@ def test_pull_request_is_not_listed_for_review_while_it_needs_repair():
     shift.call("ada", Claim(ISSUE))
     assert list_rules(shift) == []
     shift.push()
-    assert list_needs(view(shift))[0].key == first.key
+    assert read_needs(shift)[0].key == first.key
 
 
 @pytest.mark.parametrize(
@@ -81,15 +81,16 @@ def test_failing_base_branch_needs_attention_while_an_issue_waits_for_it():
     closed, waiting = harness.issues
     harness.does(acts.CloseIssue, "anna", CHORE)
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
-    before = list_needs(view(harness))[0]
+    before = read_needs(harness)[0]
     harness.does(acts.CloseIssue, "anna", closed)
 
-    after = list_needs(view(harness))[0]
+    after = read_needs(harness)[0]
     assert (after.rule, after.key, after.since) == ("runner", before.key, before.since)
     assert after.item == harness.id(waiting)
     assert f"ecos run logs '{closed}'" in describe_entry(after, view(harness))
 
     report_base(harness, None)
+    harness.connect_runner()
     assert list_rules(harness) == []
 
 
@@ -100,10 +101,11 @@ def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
     assert (job.is_last_today, list_rules(harness)) == (True, [])
     harness.end(job, AgentAttemptEnding.NO_CHANGE)
 
-    (entry,) = (entry for entry in list_needs(view(harness)) if entry.item is None)
+    (entry,) = (entry for entry in read_needs(harness) if entry.item is None)
     assert f"ecos run set {PROFILE} --daily-attempts N" in describe_entry(entry, view(harness))
     assert "reached a limit for today" in Visitor(harness, "anna").html("/")
     harness.wait(DAY)
+    harness.connect_runner()
     assert list_rules(harness) == []
 
 

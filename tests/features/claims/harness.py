@@ -154,6 +154,7 @@ class AgentHarness(ReplicaHarness):
         self.claims, self.staffing = services.claims, services.staffing
         self.preflight = PreflightService(services.runs)
         self.reports = services.runs.reports
+        self.collect_live_facts = services.runs.collect_live_facts
 
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         """Start a tool call as the agent, instance or terminal ``who``, and return its task without waiting."""

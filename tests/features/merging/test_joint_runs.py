@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.merging.arguments import ListMerge, RequestMerge
-from bot.features.runs.service.merge_hold import WAITS_TO_MERGE_MESSAGE
+from bot.features.runs.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names

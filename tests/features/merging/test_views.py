@@ -4,6 +4,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.checks.review import describe_review
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
@@ -17,7 +18,9 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
 
     def read_views():
         audience = LedgerView(desk.history, desk.state).build_audience()
-        (need,) = (entry for entry in list_needs(audience) if entry.item == desk.id(FIRST))
+        (need,) = (
+            entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.item == desk.id(FIRST)
+        )
         show_review(describe_review(desk.id(desk.plan), audience, audience.language))
         brief = "\n".join(
             describe_entry(need, audience, language=language) for language in Language

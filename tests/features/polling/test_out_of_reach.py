@@ -11,6 +11,7 @@ from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.sessions.yjs.store import EditStore
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
@@ -235,7 +236,9 @@ def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch)
     laptop.catch_up()
 
     audience = Audience(laptop.state, laptop.history.get_text, "")
-    (need,) = (entry for entry in list_needs(audience) if entry.rule is Wait.OUT_OF_REACH)
+    (need,) = (
+        entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.rule is Wait.OUT_OF_REACH
+    )
     assert "does not reach `gerivdb/Vault`" in describe_entry(need, audience)
     assert "does not reach" not in Visitor(laptop).html("/")
     home = sign_in_with_key(laptop).html("/")

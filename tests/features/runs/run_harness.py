@@ -56,6 +56,10 @@ class RunHarness(AgentHarness):
         result: runs.NextResult = self.ask(self.build_next_request(slot, **more))
         return result
 
+    def connect_runner(self, **more: Any) -> None:
+        """Let the bot hear from the runner, through a surplus slot that gets no job."""
+        assert self.next(slot=9, **more).reason == "no-slot"
+
     def job(self, slot: int = 1, **more: Any) -> runs.RunnerJob:
         """Ask for the next job of ``slot``, assert that there is one, and return it."""
         result = self.next(slot, **more)

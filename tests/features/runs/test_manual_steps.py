@@ -5,14 +5,14 @@ import pytest
 from bot.cli.up.needs import NeedsTracker
 from bot.dashboard.starting.offers import list_issues_to_request
 from bot.errors import UserMistake
-from bot.features.awareness.needs import Wait, describe_entry, list_needs
+from bot.features.awareness.needs import Wait, describe_entry
 from bot.features.awareness.ranking import list_signals
 from bot.features.claims.tools.arguments import Claim, Next, Ready
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.vocabulary import Duration, Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
-from tests.features.awareness.needs_harness import view
+from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.requests_harness import STRICT
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
@@ -25,7 +25,7 @@ def mark(harness, issue):
 
 def list_needed(harness, rule):
     harness.settle()
-    return [entry.item for entry in list_needs(view(harness)) if entry.rule is rule]
+    return [entry.item for entry in read_needs(harness) if entry.rule is rule]
 
 
 @pytest.mark.parametrize("policy", [{}, {"policy": STRICT}], ids=["no-label-required", "strict"])
@@ -58,7 +58,7 @@ def test_joint_run_asks_for_the_review_then_for_the_step_and_goes_on_once_it_is_
     assert {*to_request} == {*map(harness.id, (harness.issue, *followers))}
 
     pull = harness.join(harness.job())
-    assert harness.id(pull) in list_needed(harness, Wait.REVIEW)
+    assert (harness.id(pull),) in [entry.pulls for entry in read_needs(harness)]
     assert list_needed(harness, Wait.MANUAL_STEP) == []
     assert (harness.standing(step), harness.next().job) == ("blocked", None)
 
@@ -79,15 +79,19 @@ def test_step_at_the_start_is_announced_once_and_stays_a_need_when_it_is_assigne
     harness.part(body=f"Depends on gerivdb/{harness.issue}")
     harness.says("anna", harness.plan, "/ecos track")
     tracker = NeedsTracker()
-    tracker.describe_new_needs(view(harness), harness.state.repositories)
+    tracker.describe_new_needs(
+        view(harness), harness.collect_live_facts(), harness.state.repositories
+    )
 
     step = mark(harness, harness.issue)
 
-    (line,) = tracker.describe_new_needs(view(harness), harness.state.repositories)
+    (line,) = tracker.describe_new_needs(
+        view(harness), harness.collect_live_facts(), harness.state.repositories
+    )
     assert "is a step for a person, and its turn has come" in line
     assert harness.id(step) not in [signal.item for signal in list_signals(view(harness))]
     harness.does(acts.Assign, "anna", step, "anna")
-    (entry,) = [entry for entry in list_needs(view(harness)) if entry.rule is Wait.MANUAL_STEP]
+    (entry,) = [entry for entry in read_needs(harness) if entry.rule is Wait.MANUAL_STEP]
     assert "son tour est venu" in describe_entry(entry, view(harness), language=Language.FRENCH)
 
 

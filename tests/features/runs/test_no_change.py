@@ -42,7 +42,10 @@ def run_past_unchanged_issue(repo=WEB, **more):
 def test_dependent_of_an_unchanged_issue_joins_and_can_merge_after_the_confirmation(repo, polls):
     harness, _ = run_past_unchanged_issue(repo, polls=polls)
     audience = view(harness)
-    needs = "\n".join(describe_entry(entry, audience) for entry in list_needs(audience))
+    needs = "\n".join(
+        describe_entry(entry, audience)
+        for entry in list_needs(audience, harness.collect_live_facts())
+    )
     assert f'ecos answer "{harness.issue}" --confirm' in needs
     listing = harness.ask(ListMerge(harness.plan))
     assert not listing.pulls

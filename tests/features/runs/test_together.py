@@ -10,7 +10,6 @@ from bot.errors import UserMistake
 from bot.features.claims.tools import arguments as tools
 from bot.features.runs import arguments as runs
 from bot.features.runs.facts import StartCalled
-from bot.features.runs.joint_rules import map_issues_waiting_for_next_round
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
@@ -23,6 +22,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
 )
 from bot.work.status import build_work_for_readers
+from tests.features.awareness.needs_harness import find_turn
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import (
     API,
@@ -148,9 +148,7 @@ def test_issue_that_would_create_a_pull_request_cycle_waits_for_the_merge(polls)
     for _ in range(3):
         crew.join(crew.job())
     assert "1 waiting for the next round" in crew.next().message
-    assert map_issues_waiting_for_next_round(build_work_for_readers(crew.state, None)) == {
-        crew.id(back): crew.id(crew.plan)
-    }
+    assert find_turn(crew, back).cause == "next-round"
     crew.settle()
     crew.finish(acts.MergePull, API)
     job = crew.job()

@@ -5,6 +5,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done, Note
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
@@ -74,7 +75,7 @@ def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, c
     assert list_writers(first, second) == [second]
     assert STANDING_BACK_MESSAGE in first.warnings
     audience = Audience(first.state, first.history.get_text, "")
-    assert "`ecos takeover`" in describe_entry(list_needs(audience)[0], audience)
+    assert "`ecos takeover`" in describe_entry(list_needs(audience, NO_LIVE_FACTS)[0], audience)
 
     first.die()
     written = len(first.effects)

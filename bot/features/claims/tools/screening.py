@@ -12,16 +12,14 @@ from bot.features.claims.barriers import AgentBarrier, BarrierChecker, WorkBarre
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.rules import find_capacity_refusal
 from bot.features.claims.texts import render_barrier_refusal, render_skipped_issues
+from bot.features.claims.trust import are_rights_hidden, is_known_untrusted
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
-    DESCRIPTION_PLACEHOLDER_TIME,
     find_current_approval,
-    is_agent_account,
-    list_bot_editors,
 )
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
-from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId
+from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 RIGHTS_CACHE_DURATION = Duration(900_000)
 """How long lists of issues rely on the cached rights of authors. A claim always checks the rights again."""
@@ -59,43 +57,24 @@ class IssueScreener:
         )
 
     def _find_unreadable_barrier(self, caller: Caller, item: IssueId) -> AgentBarrier | None:
-        return (
-            AgentBarrier.UNREADABLE
-            if self.is_known_untrusted(caller, item, trust_agents=True)
-            else None
-        )
-
-    def is_known_untrusted(self, caller: Caller, item: IssueId, *, trust_agents: bool) -> bool:
-        """Return whether the text of ``item`` is not approved, and is known to be by somebody without rights.
-
-        This uses only cached rights, and does not ask GitHub.
-        """
-        state = caller.state
         rights = self._get_cached_rights(caller, item.repo)
-        if item not in state.items or find_current_approval(item, state):
-            return False
-        if self.are_rights_hidden(caller, item.repo):
-            return True
-        for writer in (
-            state.items[item].author,
-            *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state),
-        ):
-            if writer.bot or not writer.login:
-                is_outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
-            else:
-                right = rights.get_permission(writer.id) if rights else None
-                is_outsider = right is not None and not right.is_at_least(Permission.TRIAGE)
-            if is_outsider:
-                return True
-        return False
+        is_untrusted = is_known_untrusted(item, caller.state, rights, trust_agents=True)
+        return AgentBarrier.UNREADABLE if is_untrusted else None
 
     def are_rights_hidden(self, caller: Caller, repo: RepoId) -> bool:
-        """Return whether GitHub is known to refuse to tell people's rights in ``repo``.
+        """Return whether GitHub is known to refuse to tell people's rights in ``repo``."""
+        return are_rights_hidden(self._get_cached_rights(caller, repo))
 
-        GitHub refuses this to a token that may not push there.
-        """
-        rights = self._get_cached_rights(caller, repo)
-        return rights is not None and rights.others is Permission.UNKNOWN
+    def get_current_rights(self, now: Instant) -> dict[RepoId, PermissionCache]:
+        """Return the cached rights that have not expired."""
+        return {repo: rights for repo, (until, rights) in self._rights_cache.items() if now < until}
+
+    def copy_last_known_rights(self) -> dict[RepoId, PermissionCache]:
+        """Return a copy of all cached rights, however old. They may explain a wait, but must not decide a claim."""
+        return {
+            repo: PermissionCache({**rights.known}, rights.others)
+            for repo, (_, rights) in self._rights_cache.items()
+        }
 
     def _get_cached_rights(self, caller: Caller, repo: RepoId) -> PermissionCache | None:
         until, rights = self._rights_cache.get(repo, (0, None))

@@ -20,12 +20,13 @@ from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.joint_rules import find_closed_pull
 from bot.features.runs.limits import build_budget
-from bot.features.runs.push_facts import PushCalled
-from bot.features.runs.service import listing, pins, requesting
-from bot.features.runs.service.merge_hold import (
+from bot.features.runs.merge_hold import (
     WAITS_TO_MERGE_MESSAGE,
     would_push_to_held_pull,
 )
+from bot.features.runs.push_facts import PushCalled
+from bot.features.runs.service import listing, pins, requesting
+from bot.features.runs.service.known_runners import TIME_TO_CONNECT
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.runs.service.reports import Report, ReportStore
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
@@ -35,6 +36,8 @@ from bot.features.runs.service.units import (
     convert_dollars_to_cost,
     convert_limits_to_settings,
 )
+from bot.features.runs.turns.finder import can_work_go_on
+from bot.features.runs.turns.live_facts import LiveFacts
 from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
@@ -48,7 +51,6 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
     AttemptBooking,
-    InterventionReason,
     ProfilePause,
     SetUpFault,
     find_attempt,
@@ -64,7 +66,8 @@ from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
-from bot.work.status import is_open_issue_in_served_repo
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.stops import find_stopped_plan, has_own_stop
 
 COST_STEPS_PER_ALLOWANCE = 20
 """A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
@@ -85,6 +88,20 @@ class RunService:
         self.reports = ReportStore()
         self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
+        self._screening = tools.backlog.screening
+        self._started_at = calls.ports.now()
+        self.dashboard_url = ""
+        """The address of this bot's dashboard, once it has one."""
+
+    def collect_live_facts(self) -> LiveFacts:
+        """Return what this bot knows about turns beyond its log. Call this in the event loop."""
+        now = self._calls.ports.now()
+        return LiveFacts(
+            runners=self._starter.known_runners.list_connected(self._calls.replica.state, now),
+            rights=self._screening.copy_last_known_rights(),
+            is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
+            dashboard_url=self.dashboard_url,
+        )
 
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
         """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
@@ -176,7 +193,8 @@ class RunService:
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
     async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
-        return listing.build_listing(caller, params, self._starter.known_runners)
+        can_go_on = can_work_go_on(caller.build_work_model(), self.collect_live_facts())
+        return listing.build_listing(caller, params, self._starter.known_runners, can_go_on)
 
     async def list_sibling_repositories(
         self, caller: Caller, params: types.ListSiblings
@@ -198,6 +216,8 @@ class RunService:
         if caller.grant == OPERATOR_GRANT and not params.profile:
             return tuple(pins.list_pin_jobs(caller, ""))
         caller = await _build_agent_caller(caller, params.profile)
+        # A runner makes this call also while it tests a base, and so asks for no work.
+        self._starter.known_runners.note_sign_of_life(caller.holder.agent, None, caller.ports.now())
         return tuple(pins.list_pin_jobs(caller, caller.holder.agent))
 
     async def record_pin_report(self, caller: Caller, params: pin_arguments.ReportPins) -> bool:
@@ -327,6 +347,7 @@ class RunService:
         if (booking := find_booking(profile, Index(params.token), caller.state)) is None:
             await self._record_late_cost(caller, params)
             return types.EndResult("The attempt had ended already.")
+        self._starter.known_runners.note_sign_of_life(profile, booking.runner, caller.ports.now())
         item = booking.item
         if ending not in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
             stop = _find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
@@ -564,7 +585,7 @@ def _find_interruption(
         return AgentAttemptEnding.STOPPED, "another installation of ecos goes on"
     if item.repo not in caller.works or not is_open_issue_in_served_repo(item, state):
         return AgentAttemptEnding.STOPPED, "the issue is closed or gone"
-    if find_intervention_reason(item, state) is InterventionReason.STOPPED:
+    if has_own_stop(item, state) or find_stopped_plan(item, build_work_for_readers(state, None)):
         return AgentAttemptEnding.STOPPED, "a person stopped it"
     questions = QUESTIONS.of(state).get(item)
     work = caller.build_work_model()
@@ -592,9 +613,7 @@ def _find_stop_for_pending_merge(
     An attempt in a joint run is not stopped: it waits instead.
     """
     is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
-    if is_joint or not would_push_to_held_pull(
-        booking.item, caller.state, caller.build_work_model()
-    ):
+    if is_joint or not would_push_to_held_pull(booking.item, caller.build_work_model()):
         return None
     return AgentAttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 
@@ -607,6 +626,6 @@ def _explain_publishing_delay(
         return staleness.message
     return (
         WAITS_TO_MERGE_MESSAGE
-        if would_push_to_held_pull(booking.item, caller.state, caller.build_work_model())
+        if would_push_to_held_pull(booking.item, caller.build_work_model())
         else ""
     )

@@ -1,12 +1,48 @@
-"""Remembers what the runners' requests for work show and the log does not: who is asking, and with which limits."""
+"""Remembers what the runners' requests for work show and the log does not: who is asking, and for which work."""
 
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+
+from bot.api.caller import Caller
 from bot.features.runs import arguments as types
 from bot.features.runs.service.units import convert_limits_to_settings
-from bot.state.feature_tables.attempts import LimitSettings
-from bot.vocabulary import Duration, Instant
+from bot.features.runs.turns.live_facts import Runner
+from bot.frozen import replace
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, LimitSettings
+from bot.state.model import State
+from bot.text.skills import hash_label_as_skill
+from bot.vocabulary import Duration, Instant, IssueId
 
 MAX_PAUSE_BETWEEN_REQUESTS = Duration(20_000)
-"""How long after the end of a request's wait its runner still counts as asking for work."""
+"""How long after its last sign of life a runner without an attempt still counts as connected."""
+TIME_TO_CONNECT = Duration(30_000)
+"""How long after the start of the bot a missing runner is not reported."""
+MAX_TIME_PASSED_OVER = Duration(5 * 60_000)
+"""How long a free runner may leave an issue that has no known obstacle, before a person is told."""
+
+
+def describe_runner(caller: Caller, request: types.Next) -> Runner:
+    """Describe the runner that sends ``request``. Raises UserMistake if its plan or issue is unknown."""
+    return Runner(
+        profile=caller.holder.agent,
+        name=request.runner,
+        plan=caller.resolve_item(request.plan) if request.plan else None,
+        issue=caller.resolve_item(request.issue) if request.issue else None,
+        repos=caller.works,
+        skills=tuple(sorted(map(hash_label_as_skill, request.skills))),
+        is_operators=caller.for_terminal,
+        declared_limits=convert_limits_to_settings(request.limits),
+        can_join=request.can_join,
+        lacks_disk_space=request.lacks_disk_space,
+    )
+
+
+@dataclass(slots=True)
+class _Connection:
+    runner: Runner
+    until: int = 0
+    """Until when the runner counts as connected, unless it has an attempt."""
+    passed_over_since: dict[IssueId, Instant] = field(default_factory=dict)
 
 
 class KnownRunners:
@@ -17,20 +53,63 @@ class KnownRunners:
         """For each profile, the limits of the runner that asked for work last. The log has only those of the
         last start.
         """
-        self._asking_until: dict[str, Instant] = {}
+        self._connections: dict[tuple[str, str], _Connection] = {}
+        """The connection of each runner, by its profile and its name."""
 
-    def note_request(self, profile: str, request: types.Next, now: Instant) -> None:
-        """Record a request for work. A runner that asks for no slots is shutting down.
-
-        If the profile has another runner, the next request of that one makes up for the shutdown.
-        """
+    def note_request(self, caller: Caller, request: types.Next) -> None:
+        """Record a request for work. A runner that asks for no slots is shutting down."""
+        key = caller.holder.agent, request.runner
         if request.limits.slots == 0:
-            self._asking_until.pop(profile, None)
+            self._connections.pop(key, None)
             return
-        self.declared_limits[profile] = convert_limits_to_settings(request.limits)
-        end_of_wait = now + int(request.wait * 1000)
-        self._asking_until[profile] = Instant(end_of_wait + MAX_PAUSE_BETWEEN_REQUESTS)
+        runner = describe_runner(caller, request)
+        if not request.wait:  # A new runner says that it can join only after its first answer.
+            runner = replace(runner, can_join=True)
+        self.declared_limits[runner.profile] = runner.declared_limits or ()
+        connection = self._connections.setdefault(key, _Connection(runner))
+        connection.runner = runner
+        connection.until = caller.ports.now() + request.wait * 1000 + MAX_PAUSE_BETWEEN_REQUESTS
+
+    def note_sign_of_life(self, profile: str, name: str | None, now: Instant) -> None:
+        """Record another call of the runner ``name``. None stands for the profile's runner that called last."""
+        connections = [
+            connection
+            for connection in self._connections.values()
+            if connection.runner.profile == profile and name in (None, connection.runner.name)
+        ]
+        if newest := max(connections, key=lambda connection: connection.until, default=None):
+            newest.until = max(newest.until, now + MAX_PAUSE_BETWEEN_REQUESTS)
+
+    def note_passed_over(self, caller: Caller, name: str, issues: Iterable[IssueId]) -> None:
+        """Record all issues without a known obstacle that a free slot of the runner ``name`` has just left."""
+        if connection := self._connections.get((caller.holder.agent, name)):
+            earlier = connection.passed_over_since
+            now = caller.ports.now()
+            connection.passed_over_since = {issue: earlier.get(issue, now) for issue in issues}
 
     def is_asking(self, profile: str, now: Instant) -> bool:
-        """Return whether a runner of ``profile`` is asking for work."""
-        return now < self._asking_until.get(profile, 0)
+        """Return whether a runner of ``profile`` has just called."""
+        return any(
+            connection.runner.profile == profile and now < connection.until
+            for connection in self._connections.values()
+        )
+
+    def list_connected(self, state: State, now: Instant) -> tuple[Runner, ...]:
+        """List the runners that have just called, or that have an attempt.
+
+        Of a busy runner that has asked an earlier bot or another replica, only the name is known.
+        """
+        runners = {
+            (profile, booking.runner): Runner(profile, booking.runner)
+            for profile, account in PROFILE_ACCOUNTS.of(state).items()
+            for booking in account.running
+        }
+        for key, connection in self._connections.items():
+            if now < connection.until or key in runners:
+                passed_over = frozenset(
+                    issue
+                    for issue, since in connection.passed_over_since.items()
+                    if now - since >= MAX_TIME_PASSED_OVER
+                )
+                runners[key] = replace(connection.runner, passed_over=passed_over)
+        return tuple(runners[key] for key in sorted(runners))

@@ -37,7 +37,9 @@ Older runners cannot read a listing that has an ending that they do not know.
 """
 
 
-def build_listing(caller: Caller, params: types.List, runners: KnownRunners) -> types.RunListing:
+def build_listing(
+    caller: Caller, params: types.List, runners: KnownRunners, can_go_on: bool
+) -> types.RunListing:
     """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
 
     An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
@@ -62,7 +64,7 @@ def build_listing(caller: Caller, params: types.List, runners: KnownRunners) -> 
     )
     ended_workspaces = (name for name in params.workspaces if _has_issue_ended(caller, name))
     profile_rows = tuple(build_profile_row(caller, name, runners) for name in profile_names)
-    return types.RunListing(profile_rows, (*run_rows,), (*ended_workspaces,))
+    return types.RunListing(profile_rows, (*run_rows,), (*ended_workspaces,), can_go_on=can_go_on)
 
 
 def _has_issue_ended(caller: Caller, name: str) -> bool:

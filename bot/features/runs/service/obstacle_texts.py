@@ -2,19 +2,22 @@
 
 from bot.features.runs import arguments as types
 from bot.features.runs.faults import find_runner_faults
-from bot.features.runs.limits import ProfileBudget, StartObstacle
+from bot.features.runs.limits import ProfileBudget
+from bot.features.runs.turn import TurnCause
 from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.attempts import ProfilePause, RunnerBackoff
 from bot.work.status import WorkModel
 
 
-def explain_runner_obstacle(obstacle: StartObstacle, budget: ProfileBudget, runner: str) -> str:
+def explain_runner_obstacle(obstacle: TurnCause, budget: ProfileBudget, runner: str) -> str:
     """Return the message that tells the operator why ``runner`` starts nothing, and what to do about it."""
     name = budget.profile
-    if obstacle is StartObstacle.PAUSED and budget.pause:
+    if obstacle is TurnCause.PAUSED and budget.pause:
         return explain_pause(budget.pause, budget)
-    if obstacle is StartObstacle.BACKOFF and (backoff := budget.find_backoff(runner, None)):
+    if obstacle is TurnCause.BACKOFF and (backoff := budget.find_backoff(runner, None)):
         return _explain_missing_program(name, backoff)
+    if obstacle is TurnCause.DISK:
+        return "Nothing starts, since the runner's disk is nearly full. It goes on once you have freed some space."
     reserved = ", with what running attempts may still use" if budget.account.running else ""
     option = obstacle.value.replace("_", "-")
     return (

@@ -20,6 +20,7 @@ from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BeatCalled, StartCalled
+from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.runs.rules import (
@@ -35,7 +36,6 @@ from bot.features.runs.service.issue_text import (
     is_text_trusted,
 )
 from bot.features.runs.service.joint_selection import (
-    JointRunLookup,
     build_preview_state,
     describe_joint_run,
 )
@@ -126,6 +126,8 @@ class AttemptStarter:
             return "stands-back", f"No work is started: {STANDING_BACK_MESSAGE}."
         selector = self._build_selector(caller, params, is_preview=is_preview)
         explanation = selector.explain_no_work()
+        if not is_preview:
+            self.known_runners.note_passed_over(caller, params.runner, selector.passed_over)
         for repo, author in selector.presumed_outsiders.items():
             await self._backlog.screening.cache_author_rights(caller, author, repo)
         if selector.presumed_outsiders:
@@ -157,7 +159,7 @@ class AttemptStarter:
         clock = asyncio.get_running_loop().time
         deadline = clock() + params.wait
         token = self._tokens.find_by_name(caller.grant.name)
-        self.known_runners.note_request(caller.holder.agent, params, caller.ports.now())
+        self.known_runners.note_request(caller, params)
         with waiting_calls.join_queue(caller.holder.agent) as notifier:
             while not waiting_calls.closed:
                 ring_count = notifier.notification_count
@@ -224,6 +226,7 @@ class AttemptStarter:
         slots = self._count_allowed_slots(caller, params)
         profile = caller.holder.agent
         if job is not None:
+            self.known_runners.note_passed_over(caller, params.runner, ())
             waiting_repositories = _list_waiting_repositories(caller, params.runner)
             return types.NextResult(
                 slots=slots,
@@ -263,7 +266,7 @@ class AttemptStarter:
         """Return whether the slot could start an issue, although it got none for this ``reason``."""
         return reason in (*NOTHING_READY_REASONS, STALE_REASON) or (
             reason in ("backoff", "paused")
-            and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
+            and not self._build_selector(caller, params).checker.find_runner_obstacle()
         )
 
     def _explain_postponed_issues(self, caller: Caller, message: str) -> str:
@@ -451,16 +454,16 @@ class AttemptStarter:
             item=item,
             by=caller.holder,
             runner=params.runner,
-            declared=selector.declared_limits,
+            declared=selector.checker.runner.declared_limits or (),
             lasting=lasting,
             digest="",
             pull=pull,
         )
         call = replace(
             call,
-            closed=selector.closed_pull_count,
+            closed=selector.checker.closed_pull_count,
             plan=selector.issue or selector.plan,
-            skills=selector.skills,
+            skills=selector.checker.runner.skills,
         )
         if pull is None and (plan := selector.joint_runs.find_plan(item)):
             call = replace(

@@ -54,7 +54,9 @@ def close_named(
     named = (at for text in texts for at in named_to_close(store, pull.at.repo, text))
     for at in dict.fromkeys(named):
         item = store.issues.get(at)
-        if item is not None and (at.repo == pull.at.repo or _may_close(store, stamp.by, item)):
+        if item is None or not store.repositories[at.repo].closes_issues_on_merge:
+            continue
+        if at.repo == pull.at.repo or _may_close(store, stamp.by, item):
             made = close_item(store, By(stamp.by), item, stamp.at, "completed")
             store, happenings = made.store, happenings + made.happened
     return store, happenings

@@ -75,6 +75,8 @@ class Repository:
     default_branch: str = MAIN
     has_issues: bool = True
     merge_methods: tuple[str, ...] = MERGE_METHODS
+    closes_issues_on_merge: bool = True
+    """The setting "Auto-close issues with merged linked pull requests", which no API shows."""
     is_strict: bool = False
     needs_linear_history: bool = False
     admins_pass: bool = False

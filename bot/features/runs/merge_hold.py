@@ -3,7 +3,6 @@
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import is_awaiting_merge, list_pulls_awaiting_merge
-from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel
@@ -11,12 +10,12 @@ from bot.work.status import WorkModel
 WAITS_TO_MERGE_MESSAGE = "its pull request waits to be merged as it is"
 
 
-def would_push_to_held_pull(item: IssueId, state: State, work: WorkModel) -> bool:
+def would_push_to_held_pull(item: IssueId, work: WorkModel) -> bool:
     """Return whether work on ``item`` would be pushed to a pull request that a person has asked to merge.
 
-    That is the issue's own pull request, or that of its joint run. ``state`` is passed separately because
-    ``work`` may come from a cached board, whose state lacks later merge requests.
+    That is the issue's own pull request, or that of its joint run.
     """
+    state = work.state
     held_pulls = [pull for pull in list_pulls_awaiting_merge(state) if pull.repo == item.repo]
     if not held_pulls:
         return False

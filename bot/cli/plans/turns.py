@@ -1,0 +1,56 @@
+"""Shows whose turn it is at an issue, or at the pieces of a plan, for ``ecos status`` and ``ecos why``."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, TypedDict
+
+from bot.cli.client.ledger import LedgerView
+from bot.cli.client.service import read_live_facts
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
+from bot.features.runs.turn import Mover, TurnCause
+from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.texts import render_turn_with_mover
+from bot.state.views import get_issue_ref
+from bot.system.clock import wall_clock
+from bot.vocabulary import IssueId
+from bot.work.plan import find_remaining_items
+
+
+class TurnRow(TypedDict):
+    item: str
+    who: Mover
+    cause: TurnCause
+    text: str
+
+
+def list_turn_rows(
+    ledger: LedgerView, report: Mapping[str, Any] | None, item: IssueId
+) -> list[TurnRow]:
+    """Describe the turns at ``item`` and at all that it waits for.
+
+    ``report`` is None for a view of the past, which has no turns: the log does not say which runners were there.
+    """
+    if report is None:
+        return []
+    audience = replace(ledger.build_audience(), now=max(ledger.state.recorded_at, wall_clock()))
+    finder = TurnFinder(audience.work, read_live_facts(report))
+    items = finder.asked_work & {item, *find_remaining_items(item, audience.work)}
+    return [
+        TurnRow(
+            item=str(get_issue_ref(ledger.state, turn.item)),
+            who=turn.mover,
+            cause=turn.cause,
+            text=strip_github_markup(render_turn_with_mover(turn, audience, audience.language)),
+        )
+        for turn in map(finder.find_turn, sorted(items))
+    ]
+
+
+def print_turns(rows: list[TurnRow]) -> None:
+    """Print one line for each cause, those of a person first. The status says already what is blocked."""
+    persons_first = sorted(rows, key=lambda row: row["who"] is not Mover.PERSON)
+    for cause in dict.fromkeys(row["cause"] for row in persons_first):
+        first, *others = (row for row in rows if row["cause"] is cause)
+        if cause is not TurnCause.BLOCKED:
+            more = f" {len(others)} more like this." if others else ""
+            print_safe_text(collapse_whitespace(first["text"]) + more)

@@ -1,0 +1,84 @@
+"""Finds where agents' work waits for a person, and no other entry of the brief says so."""
+
+from collections import defaultdict
+from collections.abc import Collection, Hashable
+
+from bot.features.awareness.open_work import OpenWork
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
+from bot.features.runs.turns.finder import TurnFinder
+from bot.vocabulary import IssueId
+
+_CAUSES_WITH_OWN_ENTRY = frozenset(
+    {
+        TurnCause.STANDS_BACK,
+        TurnCause.QUESTION,
+        TurnCause.DROP_PROPOSED,
+        TurnCause.GIVEN_BACK,
+        TurnCause.UNAPPROVED,
+        TurnCause.STOPPED,
+        TurnCause.MANUAL_STEP,
+        TurnCause.DROPPED,
+        TurnCause.REVIEW,
+        TurnCause.UNREPAIRED,
+        TurnCause.PIN,
+        TurnCause.MERGE_STOPPED,
+    }
+)
+"""The causes that the brief reports at any item, whether or not agents were asked to work on it."""
+_CAUSES_OF_RUNNERS = frozenset(
+    {
+        TurnCause.NO_RUNNER,
+        TurnCause.DISK,
+        TurnCause.PAUSED,
+        TurnCause.OPEN_PULL_REQUESTS,
+        TurnCause.OLD_RUNNER,
+        TurnCause.PASSED_OVER,
+        *DAILY_LIMITS,
+    }
+)
+"""The causes whose remedy is the same for all issues that they hold up."""
+
+
+def group_stalls(
+    finder: TurnFinder,
+    work: OpenWork,
+    paused_profiles: Collection[str],
+    within: Collection[IssueId] | None,
+) -> dict[tuple[Hashable, ...], list[Turn]]:
+    """Return the turns of a person that need an entry, grouped by what they have in common.
+
+    ``paused_profiles`` have an entry already. With ``within``, only those items count.
+    """
+    items = finder.asked_work if within is None else finder.asked_work.intersection(within)
+    groups = defaultdict[tuple[Hashable, ...], list[Turn]](list)
+    for turn in map(finder.find_turn, sorted(items)):
+        if turn.mover is Mover.PERSON and not _has_other_entry(turn, work, paused_profiles):
+            groups[turn.cause, _find_common_subject(turn, work)].append(turn)
+    return groups
+
+
+def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str]) -> bool:
+    item = turn.item
+    if turn.cause in (TurnCause.PAUSED, *DAILY_LIMITS):
+        return turn.profile in paused_profiles
+    if turn.cause is TurnCause.BASE:
+        return any(reported.repo == item.repo for reported in work.runner_faults)
+    if turn.cause is TurnCause.UNSPLIT:
+        return any(draft.item == item for draft in OPEN_DRAFTS.of(work.state).values())
+    if turn.cause is TurnCause.NOT_CLOSED and work.get_plan_items(item):
+        # A finished plan that holds up nothing is only worth a look, as `closable`.
+        model = work.model
+        return not (model.list_items_blocked_by(item) or model.list_open_containing_items(item))
+    return turn.cause in _CAUSES_WITH_OWN_ENTRY
+
+
+def _find_common_subject(turn: Turn, work: OpenWork) -> Hashable:
+    """Return what the turns with this cause must share to have one entry: a pull request, profile, plan or item."""
+    if turn.cause is TurnCause.NO_RUNNER:
+        return turn.pull or ""
+    if turn.cause in _CAUSES_OF_RUNNERS:
+        return turn.profile
+    if turn.cause is TurnCause.HELD:
+        return turn.item
+    return turn.pull or min(work.model.find_containing_items(turn.item), default=turn.item)

@@ -1,0 +1,128 @@
+"""Defines who can have the next move at a piece of work, and the causes that give it to them."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.vocabulary import IssueId
+
+
+class Mover(StrEnum):
+    """Who has the next move."""
+
+    AGENT = "agent"
+    RUNNER = "runner"
+    CI = "ci"
+    TIME = "time"
+    """A wait that ends by itself."""
+    OTHER_WORK = "other-work"
+    PERSON = "person"
+
+
+class TurnCause(StrEnum):
+    """Why it is somebody's turn. The values are public reason codes."""
+
+    RUNNING = "running"
+    QUEUED = "queued"
+    SLOTS_PER_REPOSITORY = "slots_per_repository"
+    LATER_TESTS = "later-tests"
+    """Only the tests must run again, and more commits are about to come."""
+    CI = "ci"
+    CATCHING_UP = "catching-up"
+    """ecos has just started, or has yet to see the effect of something that just happened."""
+    RESERVED = "reserved"
+    """The repair is left to the agent that made the pull request, for a limited time."""
+    MERGING = "merging"
+    BACKOFF = "backoff"
+    """The runner or its agent had a fault, and is tried again later."""
+    BLOCKED = "blocked"
+    NEXT_ROUND = "next-round"
+    """Starting the issue now would make two pull requests of its joint run wait for each other."""
+    CLOSED_PULL = "closed-pull"
+    """The joint run's pull request was closed, and another issue has the question about that."""
+
+    STANDS_BACK = "stands-back"
+    NO_RUNNER = "no-runner"
+    DISK = "disk"
+    PAUSED = "paused"
+    DAILY_ATTEMPTS = "daily_attempts"
+    DAILY_MINUTES = "daily_minutes"
+    DAILY_DOLLARS = "daily_dollars"
+    OPEN_PULL_REQUESTS = "open_pull_requests"
+    BASE = "base"
+    OLD_RUNNER = "joint"
+    """The issue belongs to a joint run, which the runner is too old to understand."""
+    PASSED_OVER = "passed-over"
+    """A free runner has not begun the issue for minutes, although no other cause applies."""
+    NO_LABEL = "no-label"
+    UNAPPROVED = "unapproved"
+    """An agent wrote the issue."""
+    UNVOUCHED = "unvouched"
+    """Somebody without triage rights wrote the issue."""
+    HIDDEN_RIGHTS = "hidden"
+    NO_SKILL = "no-skill"
+    DECLINED = "declined"
+    """The runner's agent gave the issue back, and is not offered it again."""
+    ELSEWHERE = "elsewhere"
+    """The pull request to repair is in another repository than its issue."""
+    QUESTION = "question"
+    DROP_PROPOSED = "not-planned"
+    GIVEN_BACK = "given-back"
+    STOPPED = "stopped"
+    MANUAL_STEP = "manual-step"
+    DROPPED = "dropped"
+    CYCLE = "cycle"
+    ASSIGNED = "assigned"
+    REVIEW = "review"
+    UNREPAIRED = "unrepaired"
+    UNFINISHED_PULL = "unfinished-pull"
+    """The pull request is on hold, or is a person's and not ready for a review."""
+    PIN = "pin"
+    MERGE_STOPPED = "merge-stopped"
+    NOT_CLOSED = "not-closed"
+    """The work is merged, but the issue is still open."""
+    UNSPLIT = "unsplit"
+    """All that is left of the plan are tasks without an issue."""
+    HELD = "held"
+    """The item's status has some other reason that no agent can remove."""
+
+
+_MOVER_BY_CAUSE = {
+    TurnCause.RUNNING: Mover.AGENT,
+    TurnCause.QUEUED: Mover.RUNNER,
+    TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
+    TurnCause.LATER_TESTS: Mover.RUNNER,
+    TurnCause.CI: Mover.CI,
+    TurnCause.CATCHING_UP: Mover.TIME,
+    TurnCause.RESERVED: Mover.TIME,
+    TurnCause.MERGING: Mover.TIME,
+    TurnCause.BACKOFF: Mover.TIME,
+    TurnCause.BLOCKED: Mover.OTHER_WORK,
+    TurnCause.NEXT_ROUND: Mover.OTHER_WORK,
+    TurnCause.CLOSED_PULL: Mover.OTHER_WORK,
+}
+"""Every other cause makes it a person's turn."""
+
+DAILY_LIMITS = (TurnCause.DAILY_ATTEMPTS, TurnCause.DAILY_MINUTES, TurnCause.DAILY_DOLLARS)
+
+
+@dataclass(frozen=True, slots=True)
+class Turn:
+    """The next move at one open issue or pull request."""
+
+    item: IssueId
+    cause: TurnCause
+    pull: IssueId | None = None
+    """The pull request that the move is about."""
+    profile: str = ""
+    """The agent that works on the item, or would do so."""
+
+    @property
+    def mover(self) -> Mover:
+        return _MOVER_BY_CAUSE.get(self.cause, Mover.PERSON)
+
+    @property
+    def can_go_on(self) -> bool:
+        """Whether the item can make progress before a person acts or other work ends."""
+        # The usual cause of PASSED_OVER is a lost network, and the runner keeps trying.
+        is_retried = self.cause is TurnCause.PASSED_OVER
+        return is_retried or self.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)

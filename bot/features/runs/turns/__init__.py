@@ -1,0 +1,5 @@
+"""Says whose turn it is at each open piece of work that agents were asked to do, and why. Nothing here does IO.
+
+``finder.py`` has that answer. For work that could begin it asks ``start.py``, as the selector does. That builds on
+``guard.py``, which the log checks again, and on ``eligibility.py``, which the report of performance uses too.
+"""

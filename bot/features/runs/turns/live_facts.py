@@ -1,0 +1,48 @@
+"""Defines what the running bot knows about turns beyond its log."""
+
+from collections.abc import Mapping
+
+from bot.frozen import dataclass, field
+from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.state.feature_tables.attempts import LimitSettings
+from bot.vocabulary import IssueId, RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class Runner:
+    """One process of ``ecos run``, as its last request for work describes it."""
+
+    profile: str
+    name: str = ""
+    plan: IssueId | None = None
+    """The only plan that the runner works on."""
+    issue: IssueId | None = None
+    """The only issue that the runner works on."""
+    repos: frozenset[RepoId] | None = None
+    """The repositories in which its agent may work, or None for all."""
+    skills: tuple[str, ...] = ()
+    """The digests of the profile's skills."""
+    is_operators: bool = True
+    """Whether the operator started it, so that its skills count as if the roster had them."""
+    declared_limits: LimitSettings | None = None
+    """The limits in the profile's file, or None for those of its last start."""
+    can_join: bool = True
+    lacks_disk_space: bool = False
+    passed_over: frozenset[IssueId] = frozenset()
+    """The issues that it has not begun for minutes, although it was free and they had no obstacle."""
+
+
+@dataclass(frozen=True, slots=True)
+class LiveFacts:
+    """What only the running bot knows. The defaults describe a bot that does not run."""
+
+    runners: tuple[Runner, ...] = ()
+    """The runners that are connected."""
+    rights: Mapping[RepoId, PermissionCache] = field(default_factory=dict)
+    """What GitHub last said about the rights of authors."""
+    is_starting: bool = False
+    """Whether the bot started so recently that a runner may not have connected yet."""
+    dashboard_url: str = ""
+
+
+NO_LIVE_FACTS = LiveFacts()

@@ -1,0 +1,51 @@
+"""Says whose turn it is at an open pull request."""
+
+from bot.features.runs.turn import TurnCause
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.pull_tests import find_pin_obstacle
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    is_agent_pull,
+    is_repair_given_up,
+    list_open_repair_requests,
+    list_repair_causes,
+)
+from bot.state.model import State
+from bot.vocabulary import IssueId
+from bot.work.reasons import Status
+from bot.work.status import WorkModel
+
+
+def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
+    """Return the cause of the turn at the open ``pull``. It is ``BLOCKED`` if the turn is at its issue, for a repair.
+
+    A draft waits for a review if an agent or a bot made it, since agents hand in their work as drafts.
+    """
+    state = work.state
+    snapshot = state.items[pull]
+    if merge := find_merge_request(pull, state):
+        _, pinned = merge
+        if find_pin_obstacle(pull, state.heads.get(pull, ""), state):
+            return TurnCause.PIN
+        return TurnCause.MERGE_STOPPED if pinned.has_stopped else TurnCause.MERGING
+    if is_agent_pull(pull, state):
+        if is_repair_given_up(pull, state):
+            return TurnCause.UNREPAIRED
+        if list_repair_causes(pull, state):
+            has_issue = find_issue_for_repair(pull, state) is not None
+            return TurnCause.BLOCKED if has_issue else TurnCause.UNFINISHED_PULL
+        if _is_waiting_for_ci(pull, state):
+            return TurnCause.CI
+    elif snapshot.draft and not snapshot.author.bot:
+        return TurnCause.UNFINISHED_PULL
+    has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
+    if has_change_request or work.get_status(pull) is Status.ON_HOLD:
+        return TurnCause.UNFINISHED_PULL
+    return TurnCause.REVIEW
+
+
+def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
+    """Return whether a check of ``pull`` did not start, failed because of the base, or is to run again."""
+    blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
+    return bool(blames - {CheckFailureCause.WORK, CheckFailureCause.DEPENDENCY_UNMERGED})

@@ -1,0 +1,32 @@
+"""Renders a turn as sentences that say what happens next, or what a person must do."""
+
+from bot.features.runs.turn import Turn, TurnCause
+from bot.orchestrator.say.audience import Audience
+from bot.text.templates import Markdown, MessageTemplates
+from bot.vocabulary import Language
+from bot.work.stops import find_stopped_plan
+from bot.work.texts import render_reasons
+
+TEXTS = MessageTemplates(__file__)
+
+
+def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
+    """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
+    work = audience.work
+    reasons = work.explain_status(turn.item).reasons
+    stopped_plan = find_stopped_plan(turn.item, work) if turn.cause is TurnCause.STOPPED else None
+    return TEXTS[language].turn(
+        cause=turn.cause.value,
+        item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
+        name=str(audience.render_short_name(stopped_plan or turn.item)),
+        pull=audience.render_item_link(turn.pull) if turn.pull else "",
+        profile=turn.profile,
+        label=audience.state.policy.agent_rules.label or "",
+        reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
+    )
+
+
+def render_turn_with_mover(turn: Turn, audience: Audience, language: Language) -> Markdown:
+    """Render ``turn`` after a few words that say whose it is."""
+    text = render_turn(turn, audience, language)
+    return TEXTS[language].with_mover(mover=turn.mover.value, text=text)

@@ -1,0 +1,139 @@
+"""Work that no agent will go on with is among the needs, with its cause and its remedy."""
+
+import json
+
+import pytest
+
+from bot.cli.client.ledger import LedgerView
+from bot.cli.client.service import read_live_facts
+from bot.cli.plans.turns import list_turn_rows
+from bot.features.awareness.needs import Wait, describe_entry, list_needs
+from bot.features.runs import arguments as runs
+from bot.features.runs.service.known_runners import MAX_TIME_PASSED_OVER
+from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turns.texts import render_turn
+from bot.frozen import replace
+from bot.lab.sandbox import acts
+from bot.record import codec
+from bot.record.clients import AgentAttemptEnding
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.awareness.needs_harness import find_turn, read_needs, view
+from tests.features.runs.joint_harness import API, WEB, JointHarness
+from tests.features.runs.requests_harness import LABEL, STRICT
+from tests.features.runs.run_harness import CHORE, PROFILE, RunHarness
+
+OUTSIDER = "rita"
+
+
+def list_stalls(harness):
+    return [entry for entry in read_needs(harness) if entry.rule is Wait.STALLED]
+
+
+def list_causes(harness):
+    return [entry.turns[0].cause for entry in list_stalls(harness)]
+
+
+@pytest.mark.parametrize("language", Language)
+def test_each_cause_has_a_text_that_names_its_item(language):
+    harness = RunHarness(policy=STRICT)
+    for cause in TurnCause:
+        turn = Turn(harness.id(harness.issue), cause, harness.id("WAZAA#30"), PROFILE)
+        assert harness.issue in render_turn(turn, view(harness), language), cause
+
+
+def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects():
+    harness = RunHarness(2, policy=STRICT)
+    assert list_stalls(harness) == [], "agents were not asked"
+    for issue in harness.issues:
+        harness.does(acts.AddLabel, "anna", issue, LABEL)
+
+    (entry,) = list_stalls(harness)
+    for language in Language:
+        text = describe_entry(entry, view(harness), language=language)
+        assert all(words in text for words in ("`ecos up --agent PROFILE`", *harness.issues))
+    anna = Visitor(harness, "anna")
+    assert "Stands still" in anna.html("/")
+    assert not harness.listing().can_go_on
+
+    harness.connect_runner(plan=None, issue=CHORE)
+    assert TurnCause.NO_RUNNER in list_causes(harness)
+    harness.connect_runner()
+    assert "Stands still" not in anna.html("/")
+    assert harness.listing().can_go_on
+
+
+def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_and_the_dashboard():
+    harness = JointHarness()
+    harness.does(acts.CloseIssue, "anna", harness.issue)
+    issue = harness.open(OUTSIDER, API, "A wish")
+    harness.says("anna", issue, f"Part of gerivdb/{harness.plan}")
+
+    assert "/ecos approve-text" in harness.preview().message
+
+    harness.connect_runner()
+    live = harness.collect_live_facts()
+    report = {"turns": json.loads(json.dumps(codec.to_json_data(live)))}
+    assert read_live_facts(report) == live
+    (row,) = list_turn_rows(LedgerView(harness.history, harness.state), report, harness.id(issue))
+    page = Visitor(harness, "anna").json(f"/issues/gerivdb/{issue.replace('#', '/')}")
+    assert list_causes(harness) == [row["cause"]] == [page["turn"]["cause"]] == ["unvouched"]
+
+
+def test_missing_label_of_a_blocked_issue_is_named_while_its_blocker_still_runs():
+    harness = JointHarness(policy=STRICT)
+    second = harness.add(WEB, harness.issue)
+    harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
+    harness.job()
+
+    (entry,) = list_stalls(harness)
+    assert (entry.item, entry.turns[0].cause) == (harness.id(second), TurnCause.NO_LABEL)
+
+
+def test_runner_with_little_disk_space_gets_no_work_and_the_person_is_told():
+    harness = RunHarness()
+    assert harness.next(lacks_disk_space=True).reason == "disk"
+    assert list_causes(harness) == [TurnCause.DISK]
+    assert harness.next().job is not None
+
+
+def test_work_can_go_on_after_a_fault_but_not_during_a_persons_pause():
+    harness = RunHarness()
+    harness.end(harness.job(), AgentAttemptEnding.QUOTA)
+    assert harness.listing().can_go_on
+    harness.ask(runs.Set(PROFILE, paused=True))
+    assert not harness.listing().can_go_on
+
+
+def test_issue_that_a_free_runner_keeps_leaving_for_no_known_cause_is_the_persons_turn():
+    harness = RunHarness()
+    with harness.claims.backlog.mark_claim_pending(harness.id(harness.issue)):
+        harness.next()
+        assert find_turn(harness, harness.issue).cause is TurnCause.QUEUED
+        harness.wait(MAX_TIME_PASSED_OVER)
+        harness.next()
+    assert list_causes(harness) == [TurnCause.PASSED_OVER]
+
+
+def test_finished_joint_run_is_one_need_with_the_link_to_its_review_page():
+    harness = JointHarness()
+    harness.does(acts.CloseIssue, "anna", "WAZAA#30")
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    pulls = tuple(harness.id(harness.join(harness.job())) for _ in range(2))
+    harness.settle()
+
+    live = replace(harness.collect_live_facts(), dashboard_url="http://localhost:8001")
+    (entry,) = list_needs(view(harness), live)
+
+    page = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
+    assert (entry.item, entry.pulls, entry.unfinished_count) == (harness.id(harness.plan), pulls, 0)
+    for language in Language:
+        text = describe_entry(entry, view(harness), language=language)
+        assert text.endswith(f"http://localhost:8001{page}")
+    anna = Visitor(harness, "anna")
+    home = anna.html("/")
+    assert "<title>(1) Home" in home
+    assert home.count(f'href="{page}">Review the plan') == 1
+    assert anna.json("/")["reviews"]["total"] == 2
+    assert not harness.listing().can_go_on
