@@ -1,10 +1,9 @@
 """Declares the tools with which agents work on issues, and the operations behind ``ecos agent`` and ``answer``."""
 
-from functools import partial
 from typing import TYPE_CHECKING
 
 from bot.api.arguments import NameArguments, Outcome
-from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect, Tool
+from bot.api.operation import HandlerParts, Operation, OperationEffect, Tool
 from bot.features.claims.tools import arguments as types
 from bot.features.claims.tools.arguments import AddAgentResult, AgentRow
 from bot.messaging.jsonrpc import Nothing
@@ -24,13 +23,6 @@ def _get_agent_registry(parts: HandlerParts) -> "AgentRegistry":
     from bot.features.claims.tools.registry import AgentRegistry
 
     return parts[AgentRegistry]
-
-
-def _make_answer_handler(parts: HandlerParts) -> Handler[types.Answer, str]:
-    from bot.api.calls import Calls
-    from bot.features.claims.tools.answering import answer_question
-
-    return partial(answer_question, parts[Calls])
 
 
 READS = OperationEffect.READS
@@ -125,7 +117,13 @@ INBOX = Tool(
     title="Read the inbox",
 )
 
-ANSWER = Operation("questions.answer", types.Answer, str, _make_answer_handler, slow=True)
+ANSWER = Operation(
+    "questions.answer",
+    types.Answer,
+    str,
+    lambda bot: _get_claim_tools(bot).answer_question,
+    slow=True,
+)
 
 ADD_AGENT = Operation(
     "agents.add", AgentRow, AddAgentResult, lambda bot: _get_agent_registry(bot).add_agent

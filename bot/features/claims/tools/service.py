@@ -26,6 +26,7 @@ from bot.features.claims.rules import (
 )
 from bot.features.claims.texts import render_work_refusal
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.answering import answer_question
 from bot.features.claims.tools.backlog import (
     RankedBacklog,
     describe_ranked_issue,
@@ -102,6 +103,7 @@ class ClaimTools:
     ) -> None:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._answer_holder_refusal)
+        self.answer_question = partial(answer_question, calls)
         self.backlog = RankedBacklog(calls.replica.freshness)
         self.on_entry_folded = self.backlog.on_entry_folded
         self.list_ready_issues = partial(list_ready_issues, self.backlog)
