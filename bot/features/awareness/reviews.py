@@ -10,6 +10,7 @@ from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
@@ -84,6 +85,8 @@ def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[Iss
     members = JOINT_RUN_MEMBERS.of(work.state)
     unfinished_plans = set()
     for issue in finder.asked_work:
+        if find_unconfirmed_no_change(issue, work.state):
+            continue  # Its confirmation is part of the review.
         plan = members[issue].plan if issue in members else finder.joint_runs.find_plan(issue)
         if plan and plan not in unfinished_plans and _will_add_commit(finder.find_turn(issue)):
             unfinished_plans.add(plan)
@@ -145,4 +148,7 @@ def count_unfinished_issues(plan: IssueId, finder: TurnFinder) -> int:
         for item in find_contained_work(plan, work)
         if work.is_open(item) and not compute_progress(item, work).items
     )
-    return sum(turn.pull is None and turn.cause is not TurnCause.DROP_PROPOSED for turn in turns)
+    return sum(
+        turn.pull is None and not find_unconfirmed_no_change(turn.item, work.state)
+        for turn in turns
+    )

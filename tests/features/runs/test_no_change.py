@@ -4,7 +4,7 @@ import pytest
 
 from bot.cli.plans.review import show_review
 from bot.errors import UserMistake
-from bot.features.awareness.needs import describe_entry, list_needs
+from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.claims.tools import holds
 from bot.features.claims.tools.arguments import Answer, Ask
 from bot.features.merging.arguments import ListMerge
@@ -12,7 +12,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import list_needed_pulls
 from tests.dashboard.visitor import Visitor, parse_form_fields
-from tests.features.awareness.needs_harness import view
+from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 
@@ -58,6 +58,19 @@ def test_dependent_of_an_unchanged_issue_joins_and_can_merge_after_the_confirmat
     harness.settle()
     assert harness.standing(harness.issue) == "done"
     assert harness.next().job is None
+
+
+def test_plan_with_an_unchanged_issue_is_ready_for_review_until_a_person_disagrees():
+    harness, pull = run_past_unchanged_issue()
+    harness.connect_runner()
+
+    [review] = (entry for entry in read_needs(harness) if entry.pulls)
+    assert (review.item, review.pulls) == (harness.id(harness.plan), (harness.id(pull),))
+    assert review.unfinished_count == 0
+    assert Wait.STALLED not in {entry.rule for entry in read_needs(harness)}
+
+    harness.ask(Answer(harness.issue, "It must round half to even."))
+    assert not any(entry.pulls for entry in read_needs(harness))
 
 
 def test_answer_gives_an_unchanged_issue_back_to_an_agent():
