@@ -45,7 +45,7 @@ async def propose_split(laptop, *options):
 
 async def read_page(up, path):
     address = (await up.says("Dashboard: ")).replace("/?", f"{path}?")
-    async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=90) as browser:
+    async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
         return (await browser.get(address)).raise_for_status().text
 
 

@@ -48,9 +48,11 @@ class PreflightService:
         plan = caller.resolve_item(params.plan) if params.plan else None
         listing = await self._run_service.list_runs(caller, runs.List())
         state = caller.state
-        profiles = [row for row in listing.profiles if find_agent_by_name(row.name, state)]
-        connected = [row for row in profiles if row.is_asking or row.running]
         repos = list_work_repositories(caller, plan)
+        profiles = [
+            row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}
+        ]
+        connected = [row for row in profiles if row.is_asking or row.running]
         # A server on which no runner has ever worked may be meant only for people.
         expects_runner = plan or profiles or _acts_as_user(state)
         if not (repos and expects_runner):
@@ -61,7 +63,10 @@ class PreflightService:
                 PlannedAgent(row.name, row.limits, is_connected=row in connected)
                 for row in connected or profiles
             ),
-            findings=(*_check_agents(connected, repos, state), *await _check_github(caller, repos)),
+            findings=(
+                *_check_agents(connected, repos, caller),
+                *await _check_github(caller, repos),
+            ),
         )
         if self.machine is None:
             return preflight
@@ -75,17 +80,27 @@ def _acts_as_user(state: State) -> bool:
     return state.app is not None and state.app.as_user
 
 
+def _find_served_repositories(profile: str, state: State) -> set[RepoId]:
+    """Return the repositories in which ecos is installed and ``profile`` may work."""
+    agent = find_agent_by_name(profile, state)
+    repos = find_agent_repositories(agent, state) if agent else ()
+    return {repo for repo in repos if state.repositories[repo].installation is not None}
+
+
 def _check_agents(
-    connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], state: State
+    connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], caller: Caller
 ) -> Iterator[PreflightFinding]:
     """Check that a runner is connected that may start agents now, in each of ``repos``."""
     if not connected:
         yield PreflightFinding(Problem.NO_AGENT)
         return
+    state = caller.state
     allowed = set[RepoId]()
     for row in connected:
-        if agent := find_agent_by_name(row.name, state):
-            allowed |= find_agent_repositories(agent, state)
+        served = _find_served_repositories(row.name, state)
+        allowed |= served
+        if not served <= caller.sees:
+            continue  # Its pauses and its use tell of hidden work.
         if row.paused:
             yield PreflightFinding(Problem.PAUSED, row.name)
         elif row.reached_daily_limit:
