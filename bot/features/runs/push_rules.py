@@ -29,8 +29,10 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
     PROFILES_PLACEHOLDER_ITEM,
     AttemptBooking,
+    Run,
     find_booking,
 )
 from bot.state.feature_tables.claims import CLAIMS, find_closing_pull
@@ -144,8 +146,9 @@ def _resolve_repair(
     if not (push.repaired_pull and has_state(found.pull, ItemState.OPEN, situation.known)):
         return
     repair = get_repair_state(found.pull, situation.known)
-    # The failure of the attempt has taken this repair out of the count.
-    repair = replace(repair, handed=push.repaired_causes, attempts=repair.attempts + 1)
+    # The failure of the attempt may have taken this repair out of the count.
+    turns = AGENT_RUNS.of(situation.known).get(found.item, Run(situation.now)).used.turns
+    repair = replace(repair, handed=push.repaired_causes, attempts=turns)
     facts: tuple[Fact, ...] = (RepairNoted(found.pull, repair),)
     if push.delivery and push.delivery.broke_off:
         facts += repairs.keep_requests_open(found.pull, situation.with_facts_applied(facts).known)

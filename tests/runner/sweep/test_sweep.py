@@ -29,7 +29,6 @@ def calm(tmp_path_factory):
     end = asyncio.run(path.play(tmp_path_factory.mktemp("calm")))
     assert (end["pins the merged library"], end["forbidden"], end["parked"]) == (True, [], [])
     assert all(any(map(kind.startswith, GROUPS.values())) for kind in path.network.kinds)
-    print(*sorted(path.network.kinds), end, sep="\n")
     return path.network.kinds, end
 
 

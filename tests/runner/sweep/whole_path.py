@@ -39,7 +39,9 @@ PLAN_TEXT = """\
 """
 ISSUES = ("shop/api#2", "shop/api#3", "shop/web#1")
 LIBRARY_PULL = "shop/api#4"
-MAX_IDLE_GLANCES = 600
+TEST_COMMAND = ("sh", "-c", "test ! -e issue-1.txt || test -e api/issue-3.txt")
+"""The work in the app passes only with that in the library."""
+MAX_IDLE_GLANCES = 300
 """A step has stalled after this many glances at which no attempt ran. Each skips at least a second."""
 
 
@@ -96,7 +98,9 @@ class WholePath:
         add_submodule(lab, self._app, self._library)
         self._ci = ScriptedCi(lab)
         agent = ("sh", "-c", build_agent_script(lab))
-        machine.configure(command=agent, output="claude", setup=(SETUP_COMMAND,), test=(("true",),))
+        machine.configure(
+            command=agent, output="claude", setup=(SETUP_COMMAND,), test=(TEST_COMMAND,)
+        )
         lab.open("api", "Sell gift cards", PLAN_TEXT)
         await lab.stage.rest()
         await machine.parts.bot.call(TOGETHER, runs.Together(PLAN))
