@@ -243,8 +243,9 @@ class AttemptExecutor:
 
     def _forget_completed_push(self) -> None:
         """Forget the failure of the last attempt, if the bot has since found its work in the pull request."""
-        if self._files.read_saved_attempt().is_announced and self.job.earlier_push is None:
-            self._files.save_attempt(SavedAttempt())
+        saved = self._files.read_saved_attempt()
+        if saved.is_announced and self.job.earlier_push is None:
+            self._files.save_attempt(SavedAttempt(needs_workspace=saved.needs_workspace))
 
     def _find_arrived_push(self, workspace: Workspace) -> runs.EarlierPush | None:
         """Return the push of an earlier attempt, on any machine, if it is the issue's newest commit on GitHub."""

@@ -53,6 +53,8 @@ class SavedAttempt:
     """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False
     """Whether the issue was edited after the work was done, and no agent has finished since."""
+    is_announced: bool = False
+    """Whether the bot knows of the last push, and so may have completed it after this machine failed."""
     needs_workspace: bool = False
     """Whether the published work has passed its tests only in the workspace, so that a later test needs that too."""
 
@@ -61,9 +63,6 @@ class SavedAttempt:
         """Whether the attempt got as far as its push, and left nothing to do."""
         is_unfinished = self.failure or self.text_digest or self.unpushed_turn is not None
         return self.stage == "push" and not is_unfinished
-
-    is_announced: bool = False
-    """Whether the bot knows of the last push, and so may have completed it after this machine failed."""
 
     def is_outdated(self, text_digest: str) -> bool:
         """Return whether the unpublished work was done for another text of the issue than the one with this digest."""

@@ -40,7 +40,6 @@ _CANNOT_NEGOTIATE_PATTERN = re.compile("requires protocol v2|does not support wa
 _PASSING_FAILURE_PATTERN = re.compile(
     r"returned error: 5\d\d|RPC failed; (?:HTTP 5|curl)|Empty reply|Connection (?:was )?reset|early EOF"
 )
-"""Matches what git says after an error of the server, or when the connection broke."""
 _MAX_REASON_CHARACTERS = 3_000
 _CLONE_SETTINGS = {
     "core.logAllRefUpdates": "always",
@@ -58,6 +57,11 @@ _NETWORK_SETTINGS = {
     "push.followTags": "false",
     "push.gpgSign": "false",
 }
+
+
+def is_passing_git_failure(failure: GitFailed) -> bool:
+    """Return whether git failed because of an error of the server or a broken connection."""
+    return _PASSING_FAILURE_PATTERN.search(failure.errors) is not None
 
 
 class PushRejected(GitFailed):
@@ -127,7 +131,7 @@ class BareClone:
             try:
                 return await remote_git(*arguments)
             except GitFailed as failure:
-                if not _PASSING_FAILURE_PATTERN.search(failure.errors):
+                if not is_passing_git_failure(failure):
                     raise
             await asyncio.sleep(seconds)
         return await remote_git(*arguments)

@@ -13,7 +13,7 @@ from bot.runner.commit_tests import CommandFailure, CommitTester
 from bot.runner.description import render_pin_subject
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.branches import check_branch_name
-from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected
+from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected, is_passing_git_failure
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import GitFailed
 from bot.runner.git.project_files import read_project_files
@@ -315,7 +315,7 @@ class _PinJobRun:
         return True
 
     async def _push(self, commit: str) -> bool:
-        """Push ``commit``. Return False if the branch has moved meanwhile. Raises PinCommandFailed."""
+        """Push ``commit``. Return False if the branch has moved meanwhile. Raises PinCommandFailed and Outage."""
         head = self._head
         pull = IssueRef(RepoName(*self._job.repository.split("/")), self._job.number)
         record = WorkspaceRecord(pull, head.base.remote, head.branch, pushed=head.commit)
@@ -324,6 +324,8 @@ class _PinJobRun:
         except GitFailed as failure:
             if isinstance(failure, PushRejected) and failure.is_stale:
                 return False
+            if is_passing_git_failure(failure):  # The job is tried again, and needs no person.
+                raise
             add_to_log(self._tester.log, self._parts.gather_secrets().mask(str(failure)))
             raise PinCommandFailed("git push") from None
         return True

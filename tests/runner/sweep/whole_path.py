@@ -8,6 +8,7 @@ from bot.features.drafts.table import list_open_drafts
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import TOGETHER
 from bot.lab.demo.polling import PollAs
+from bot.lab.demo.rest import asleep
 from bot.lab.demo.run import Variant
 from bot.lab.runs.ci import ScriptedCi
 from bot.lab.runs.lab import PROFILE, shop
@@ -18,7 +19,9 @@ from bot.record.draft import DraftPurpose
 from bot.runner.slots import AgentRunner
 from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.repairs import list_flaw_names
+from bot.vocabulary import PinStage
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.sweep.network import Network
 from tests.runner.sweep.outcome import build_agent_script, describe_work
@@ -42,7 +45,7 @@ LIBRARY_PULL = "shop/api#4"
 TEST_COMMAND = ("sh", "-c", "test ! -e issue-1.txt || test -e api/issue-3.txt")
 """The work in the app passes only with that in the library."""
 MAX_IDLE_GLANCES = 300
-"""A step has stalled after this many glances at which no attempt ran. Each skips at least a second."""
+"""A step has stalled after this many glances at which nothing was at work. Each skips ten seconds."""
 
 
 class WholePath:
@@ -134,24 +137,30 @@ class WholePath:
         )
 
     async def _wait(self, step, condition):
-        """Run CI until ``condition`` holds, and skip the waits while no attempt runs."""
+        """Run CI until ``condition`` holds, and skip the waits while nothing is at work."""
         self._step = step
         for _ in range(MAX_IDLE_GLANCES):
             await asyncio.sleep(0.1)
-            while (account := get_profile_account(PROFILE, self._state)).running:
+            while self._is_anything_at_work():
                 assert not self._running.done()
-                await asyncio.sleep(0.1)
-            await self._lab.stage.bot.mind()
+                await self._lab.stage.bot.mind()
+                await asyncio.sleep(0.05)
             self._ci.run_jobs()
             if condition():
                 return
-            now = self._lab.stage.clock()
-            is_held_up = any(backoff.until > now for backoff in account.backoffs)
-            self._lab.skip(20_000 if is_held_up else 2_000)
+            self._lab.skip(10_000)
         details = [event.detail for event in self._events if event.ending]
         raise AssertionError(
             "\n".join((f"The {step} stalls.", *details, *self._lab.comments(PLAN)[-2:]))
         )
+
+    def _is_anything_at_work(self):
+        stage = self._lab.stage
+        pulls = (item for item in self._store.issues.values() if item.branch and item.open)
+        pin_stages = {find_pin_stage(pull.at, pull.branch.head, self._state) for pull in pulls}
+        assert PinStage.FAULT not in pin_stages, "a person is asked to look at the pin"
+        has_attempt = bool(get_profile_account(PROFILE, self._state).running)
+        return has_attempt or PinStage.DUE in pin_stages or not asleep(stage.bot, stage.box)
 
     async def _let_time_pass(self):
         self._lab.skip(20_000)
