@@ -105,7 +105,6 @@ async def test_workspace_with_something_that_github_lacks_loses_only_its_package
     assert not (workspace.path / "node_modules").exists()
 
 
-@pytest.mark.xfail(reason="the bot does not act on lacks_disk_space yet")
 async def test_runner_with_little_room_starts_nothing_until_there_is_room(
     machine, free_mb, monkeypatch
 ):

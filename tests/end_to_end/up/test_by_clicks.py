@@ -129,3 +129,15 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
     (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
     assert core.merged_at < app.merged_at
     assert laptop.git.forbidden == []
+
+
+@pytest.mark.long
+async def test_link_without_the_secret_path_opens_its_page_until_the_sign_out(chromium, laptop):
+    script = Path(__file__).with_name("plain_links.mjs")
+    environment = {**os.environ, "NODE_PATH": str(MODULES)}
+    async with laptop.up("--yes") as up:
+        address = await up.says("Dashboard: ")
+        browser = await asyncio.create_subprocess_exec(
+            "node", script, chromium, address, env=environment
+        )
+        assert await browser.wait() == 0

@@ -1,0 +1,24 @@
+// Signs in, and follows a link without the secret path: signed in, with an outdated path, and signed out.
+import { createRequire } from "node:module";
+
+const { chromium } = createRequire(import.meta.url)("playwright-core");
+const [executablePath, addressWithKey] = process.argv.slice(2);
+const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
+const page = await browser.newPage();
+page.setDefaultTimeout(120_000);
+const link = new URL("/runs", addressWithKey).href;
+const waitUntilPathIsForgotten = () =>
+  page.waitForFunction(() => !localStorage.length && location.pathname.length < 10 && document.readyState === "complete");
+
+await page.goto(addressWithKey);
+await page.evaluate(() => localStorage.setItem("prefix", "/outdated-path"));
+await page.goto(link, { waitUntil: "commit" });
+await waitUntilPathIsForgotten();
+
+await page.goto(addressWithKey);
+await page.goto(link, { waitUntil: "commit" });
+await page.waitForURL(/\/[0-9a-f]{32}\/runs$/);
+await page.getByRole("button", { name: "Sign out" }).click();
+await waitUntilPathIsForgotten();
+await page.getByText("Open the address with the key").waitFor();
+await browser.close();
