@@ -8,11 +8,13 @@ from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.claims.tools import holds
 from bot.features.claims.tools.arguments import Answer, Ask
 from bot.features.merging.arguments import ListMerge
+from bot.features.runs.turns.texts import render_turn
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import list_needed_pulls
+from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor, parse_form_fields
-from tests.features.awareness.needs_harness import read_needs, view
+from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 
@@ -47,6 +49,8 @@ def test_dependent_of_an_unchanged_issue_joins_and_can_merge_after_the_confirmat
         for entry in list_needs(audience, harness.collect_live_facts())
     )
     assert f'ecos answer "{harness.issue}" --confirm' in needs
+    for language in Language:
+        assert "--confirm" in render_turn(find_turn(harness, harness.issue), audience, language)
     listing = harness.ask(ListMerge(harness.plan))
     assert not listing.pulls
     assert "--confirm" in listing.warnings[0].note + listing.warnings[-1].note

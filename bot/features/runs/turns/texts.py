@@ -2,6 +2,7 @@
 
 from bot.features.runs.turn import Turn, TurnCause
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 from bot.work.stops import find_stopped_plan
@@ -21,6 +22,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         name=str(audience.render_short_name(stopped_plan or turn.item)),
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         profile=turn.profile,
+        needs_no_change=find_unconfirmed_no_change(turn.item, audience.state) is not None,
         label=audience.state.policy.agent_rules.label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
     )
