@@ -80,6 +80,7 @@ def pytest_configure(config: pytest.Config) -> None:
     for name in [name for name in os.environ if name.startswith("ECOS_")]:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
+    os.environ["WAKEPY_FAKE_SUCCESS"] = "yes"  # No test takes the wake lock of this machine.
     # No folder can be in it, so wider fixtures find no demo and announce none.
     os.environ[STATE_HOME_VARIABLE] = os.devnull
 

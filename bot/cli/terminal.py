@@ -11,7 +11,7 @@ from bot.cli.client.running_demo import COMMANDS_PREFERRING_SCAN, redirect_to_de
 from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file, read_settings_file
-from bot.config.variables import get_data_dir, read_variables_with_defaults
+from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
 from bot.errors import UserMistake
 from bot.system.terminal import has_terminal
 
@@ -54,12 +54,12 @@ class Terminal:
     def choose_data_folder(self, command: str) -> Mapping[str, str]:
         """Have ``command`` use the user's remembered installation, unless something else takes precedence.
 
-        A running demo takes precedence. This then returns the variable that names the demo's folder, whose
+        A running demo takes precedence. This then returns the variables for using the demo's folder, whose
         settings are not read. Otherwise it returns an empty mapping.
         """
         with_demo = redirect_to_demo(self.environment, command)
         if with_demo is not self.environment:
-            return {"ECOS_DATA_DIR": with_demo["ECOS_DATA_DIR"]}
+            return {"ECOS_DATA_DIR": with_demo["ECOS_DATA_DIR"], KEEP_AWAKE_VARIABLE: "no"}
         self.use_installation(command)
         return {}
 

@@ -72,6 +72,11 @@ def get_agent_output_path(folder: Path) -> Path:
     return folder / "agent-output"
 
 
+def get_notifications_path(folder: Path) -> Path:
+    """Return the path of the file that says which messages `ecos up` has sent."""
+    return folder / "notifications.json"
+
+
 def get_settings_path(folder: Path) -> Path:
     """Return the path of the settings file that `ecos setup` writes."""
     return folder / "ecos.env"
@@ -128,6 +133,7 @@ def list_private_files(folder: Path) -> list[Path]:
         get_bot_address_path,
         get_dashboard_address_path,
         get_dashboard_memory_path,
+        get_notifications_path,
         get_settings_path,
     )
     other_paths = (get_path(folder) for get_path in file_getters)

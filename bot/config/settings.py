@@ -33,6 +33,7 @@ from bot.config.values import (
 )
 from bot.config.variables import (
     GITHUB_API,
+    KEEP_AWAKE_VARIABLE,
     PRIVATE_KEY_PATH_VARIABLE,
     PRIVATE_KEY_VARIABLE,
     VARIABLES,
@@ -145,6 +146,7 @@ def read_settings(
     is_keyless = pbft is not None and not pbft.is_executor
 
     poll = errors.try_parse(parse_yes_or_no, "ECOS_POLL", variables["ECOS_POLL"])
+    errors.try_parse(parse_yes_or_no, KEEP_AWAKE_VARIABLE, variables[KEEP_AWAKE_VARIABLE])
     as_user = poll and not (
         app_id_text or variables[PRIVATE_KEY_VARIABLE] or variables[PRIVATE_KEY_PATH_VARIABLE]
     )

@@ -15,6 +15,8 @@ NO_AGENT = "none"
 """The value of ``ECOS_AGENT`` with which ``ecos up`` starts no agent."""
 PRIVATE_KEY_VARIABLE = "ECOS_PRIVATE_KEY"
 PRIVATE_KEY_PATH_VARIABLE = "ECOS_PRIVATE_KEY_PATH"
+NOTIFY_VARIABLE = "ECOS_NOTIFY_URL"
+KEEP_AWAKE_VARIABLE = "ECOS_KEEP_AWAKE"
 CREDENTIAL_NAME = re.compile(
     r"(?:\w+_)?(?:GH|GITHUB)_(?:\w+_)?(?:TOKEN|PAT|KEY|PASSWORD|SECRET)|ECOS_\w+|SSH_AUTH_SOCK|(?:GIT|SSH)_ASKPASS",
     re.IGNORECASE,
@@ -61,6 +63,12 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
         "ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"
     ),
     EnvironmentVariable("ECOS_AGENT", "", "profile of the agent that `ecos up` starts, or none"),
+    EnvironmentVariable(
+        NOTIFY_VARIABLE, "", "addresses of Apprise that `ecos up` tells when it is your turn"
+    ),
+    EnvironmentVariable(
+        KEEP_AWAKE_VARIABLE, "yes", "no lets the machine sleep during a run or a merge"
+    ),
     EnvironmentVariable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
     EnvironmentVariable(
         "ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"

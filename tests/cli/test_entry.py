@@ -10,7 +10,17 @@ import pytest
 
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
-HEAVY = {"httpx", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
+HEAVY = {
+    "apprise",
+    "wakepy",
+    "httpx",
+    "structlog",
+    "rich",
+    "yaml",
+    "apsw",
+    "jinja2",
+    "bot.state.model",
+}
 
 
 def test_python_m_bot_runs_the_cli_and_exits_2_on_unknown_command() -> None:

@@ -38,7 +38,7 @@ def get_inherited_environment() -> dict[str, str]:
 
     ``XDG_STATE_HOME`` keeps the process from finding the demos that others run.
     """
-    names = ("PATH", "HOME", "XDG_STATE_HOME")
+    names = ("PATH", "HOME", "XDG_STATE_HOME", "WAKEPY_FAKE_SUCCESS")
     return {name: os.environ[name] for name in names if name in os.environ}
 
 

@@ -126,6 +126,7 @@ def user(tmp_path: Path) -> Iterator[User]:
         for name, text in os.environ.items()
         if not name.startswith(_EXCLUDED_VARIABLE_PREFIXES)
     }
+    inherited["WAKEPY_FAKE_SUCCESS"] = "yes"
     home_variable = "LOCALAPPDATA" if sys.platform == "win32" else "HOME"
     user = User(folder, inherited | {home_variable: str(tmp_path / "home")})
     with user.stack:

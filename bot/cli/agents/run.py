@@ -19,6 +19,7 @@ from bot.cli.agents.run_control import SUBCOMMANDS, folder_option, locate_runner
 from bot.cli.agents.run_request import describe_questions, request_work
 from bot.cli.agents.run_screen import show_slot_table
 from bot.cli.agents.runner_parts import open_runner_parts
+from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
@@ -245,6 +246,7 @@ async def _run_agents(
             apply_profile = partial(_change_profile, runner, options, name)
             async with (
                 show_slot_table(runner),
+                stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
                 watch_profile(parts, options.profiles, apply_profile),
             ):
                 stopped = await _run_until_stopped(runner)

@@ -22,6 +22,7 @@ from bot.cli.checkup.finding import (
 from bot.cli.checkup.gates import check_gates
 from bot.cli.checkup.group import check_first_start, check_group
 from bot.cli.checkup.leftovers import check_leftovers
+from bot.cli.checkup.messages import check_messages
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_policy, check_privacy
 from bot.cli.checkup.preflight import check_agent_work
@@ -198,6 +199,7 @@ def _run_checks(
     yield from machine.check_file_permissions(environment)
     yield from replica_findings
     yield from check_runtime(environment)
+    yield from check_messages(environment)
     yield from polling.check_polling_progress(report)
     if can_ask_github:
         yield from _check_github(environment, ask, state, run_mode, keyless)

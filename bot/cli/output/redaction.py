@@ -6,6 +6,7 @@ from typing import Any
 
 from bot.config.crews import KEY_FILE_VARIABLE, collect_model_secrets
 from bot.config.normalization import parse_webhook_secrets
+from bot.config.notify import list_secret_addresses
 from bot.config.values import is_plausible_path
 from bot.config.variables import (
     PRIVATE_KEY_PATH_VARIABLE,
@@ -85,4 +86,5 @@ def list_secret_settings(environment: Mapping[str, str]) -> tuple[str, ...]:
         environment.get(name, "").strip()
         for name in (PRIVATE_KEY_VARIABLE, "ECOS_CLIENT_SECRET", *USER_TOKEN_VARIABLES)
     )
-    return (*webhook, *keys, *misplaced, *collect_model_secrets(environment))
+    addresses = list_secret_addresses(environment)
+    return (*webhook, *keys, *misplaced, *addresses, *collect_model_secrets(environment))

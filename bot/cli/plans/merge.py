@@ -3,11 +3,13 @@
 import asyncio
 import time
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing
 from dataclasses import asdict
 from functools import partial
 
 import click
 
+from bot.cli.client.awake import SleepGuard
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import (
     collapse_whitespace,
@@ -32,7 +34,8 @@ from bot.features.merging.arguments import (
 )
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.merging.policy_key import turn_on_merging
-from bot.features.runs.operations import PIN_JOBS
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import LIST, PIN_JOBS
 from bot.features.runs.pin_arguments import ListPinJobs
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
@@ -88,6 +91,7 @@ def merge_command(
     item = strip_punctuation(item)
     if cancel:
         return _cancel_merge(environment, item)
+    sleep_guard = SleepGuard(environment)
     named = tuple(map(_parse_release, releases))
     merge_list = call_as_operator(environment, LIST_OPERATION, ListMerge(item, releases=named))
     for line in _describe_merge_list(merge_list):
@@ -109,7 +113,9 @@ def merge_command(
         f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
     )
     has_pins = any(row.pins for row in merge_list.pulls)
-    return _report_merge_result(merge_list, _follow_merge(environment, item, has_pins=has_pins))
+    with closing(sleep_guard):
+        final_state = _follow_merge(environment, item, sleep_guard, has_pins=has_pins)
+    return _report_merge_result(merge_list, final_state)
 
 
 def _parse_release(word: str) -> NamedRelease:
@@ -173,7 +179,9 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
     return click.confirm(question, err=True)
 
 
-def _follow_merge(environment: Mapping[str, str], item: str, *, has_pins: bool) -> MergeList:
+def _follow_merge(
+    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, *, has_pins: bool
+) -> MergeList:
     """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
     printed = set[str]()
     try_pin_jobs = _prepare_pin_jobs(environment) if has_pins else None
@@ -186,6 +194,9 @@ def _follow_merge(environment: Mapping[str, str], item: str, *, has_pins: bool) 
                 print_safe_text(line, err=wants_json())
         if not progress.is_running:
             return progress
+        if sleep_guard.is_enabled:
+            # A merge that waits for the user's release cannot go on.
+            sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
         if try_pin_jobs:
             try_pin_jobs(progress)
         time.sleep(POLL_INTERVAL_SECONDS)

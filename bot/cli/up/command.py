@@ -10,10 +10,10 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_running_dashboard
 from bot.cli.up.data_folder import choose_data_folder, is_hidden_by_scan, is_set_up
 from bot.config.installation import remember_installation
-from bot.config.variables import DEFAULT_DATA_DIR
+from bot.config.variables import DEFAULT_DATA_DIR, NOTIFY_VARIABLE
 
 
-@click.command("up", params=list_options())
+@click.command("up", params=list_options(), context_settings={"allow_extra_args": True})
 @click.option(
     "--agent",
     metavar="PROFILE",
@@ -25,10 +25,22 @@ from bot.config.variables import DEFAULT_DATA_DIR
     help="Split plans with this language model from now on, or with `none`. The optional VARIABLE "
     "names the environment variable that holds its key.",
 )
+@click.option(
+    "--notify/--no-notify",
+    default=None,
+    help="Send a message to your desktop, phone, mail or chat when it is your turn, now and at later starts. "
+    f"ecos asks for the address, or takes it from {NOTIFY_VARIABLE}.",
+)
 @click.option("--no-browser", is_flag=True, help="Only print the address of the dashboard.")
 @click.pass_obj
 def up_command(
-    terminal: Terminal, /, agent: str | None, model: str | None, no_browser: bool, **chosen: Any
+    terminal: Terminal,
+    /,
+    agent: str | None,
+    model: str | None,
+    notify: bool | None,
+    no_browser: bool,
+    **chosen: Any,
 ) -> None:
     """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
 
@@ -36,6 +48,10 @@ def up_command(
     You can skip each of these. With --yes, it accepts no test command, and starts an agent only if --agent names
     one. Your GitHub token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored.
     """
+    if click.get_current_context().args:  # click's own error would repeat the secret
+        raise click.UsageError(
+            f"This command takes no argument. --notify asks for its address, or takes it from {NOTIFY_VARIABLE}."
+        )
     options = Options(**chosen, command="up")
     folder = choose_data_folder(terminal.environment)
     if is_hidden_by_scan(folder, terminal.environment):
@@ -44,7 +60,7 @@ def up_command(
         )
     terminal.environment = {**terminal.environment, "ECOS_DATA_DIR": str(folder)}
     if show_running_dashboard(terminal.environment, in_browser=not no_browser):
-        if agent or model or options.replace:
+        if agent or model or options.replace or notify is not None:
             print_safe_text(
                 "Your options were not used: stop ecos with Ctrl-C in its terminal, and try again."
             )
@@ -54,7 +70,7 @@ def up_command(
 
     from bot.cli.up.preparation import prepare_start  # noqa: PLC0415
 
-    chosen_agent = prepare_start(terminal, options, agent, model)
+    chosen_agent = prepare_start(terminal, options, agent, model, notify=notify)
     remember_installation(terminal.environment, folder)
 
     from bot.cli.up.together import run_bot_and_runner  # noqa: PLC0415

@@ -1,4 +1,4 @@
-"""Prints each new thing that needs the user's attention.
+"""Prints each new thing that needs the user's attention, and hands it to the messenger.
 
 GitHub cannot do this, since it notifies nobody of what was written in their own name.
 """
@@ -8,6 +8,7 @@ import time
 from collections.abc import Collection
 
 from bot.app import Bot
+from bot.cli.notify.messenger import Messenger
 from bot.cli.output.formatting import (
     collapse_whitespace,
     replace_hidden_characters,
@@ -35,6 +36,8 @@ class NeedsTracker:
     """Remembers what the user has been told, so that each thing that needs them is announced once."""
 
     def __init__(self) -> None:
+        self.needs: list[Entry] = []
+        """Everything that needed the user at the last check."""
         self._known_keys: set[str] = set()
         self._announced_heads: dict[str, list[str | None]] = {}
         """For the key of each review that was announced, the newest commits while it was known."""
@@ -47,9 +50,10 @@ class NeedsTracker:
         Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while
         ecos was off.
         """
+        self.needs = list_needs(audience, live)
         entries = [
             entry
-            for entry in list_needs(audience, live)
+            for entry in self.needs
             if not entry.item or entry.item.repo in synced_repos
             if entry.key in self._known_keys or self._is_news(entry, audience)
         ]
@@ -85,9 +89,10 @@ def _list_heads(review: Entry, audience: Audience) -> list[str | None]:
 class NeedsPrinter:
     """A background worker, run by the bot's supervisor, that prints each new thing that needs the user."""
 
-    def __init__(self, bot: Bot) -> None:
+    def __init__(self, bot: Bot, messenger: Messenger) -> None:
         self.fault: str | None = None
         self._bot = bot
+        self._messenger = messenger
         self._tracker = NeedsTracker()
         self._synced_repos: set[RepoId] = set()
 
@@ -105,9 +110,10 @@ class NeedsPrinter:
             lines = await asyncio.to_thread(
                 self._tracker.describe_new_needs, audience, live, self._synced_repos
             )
-            self.fault = None
             for line in lines:
                 print_with_time(f"Needs you: {line}")
+            self._messenger.announce(self._tracker.needs, audience, self._synced_repos)
+            self.fault = None
             await asyncio.sleep(
                 min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS)
             )

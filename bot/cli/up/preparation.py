@@ -16,17 +16,24 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.data_folder import is_set_up
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
 from bot.config.folder import make_data_folder
-from bot.config.variables import get_data_dir, read_variables_with_defaults
+from bot.config.variables import NOTIFY_VARIABLE, get_data_dir, read_variables_with_defaults
 from bot.system.terminal import has_terminal, substitute_program_name
 
 AGENT_VARIABLE = "ECOS_AGENT"
 
 
 def prepare_start(
-    terminal: Terminal, options: Options, agent: str | None, model: str | None
+    terminal: Terminal,
+    options: Options,
+    agent: str | None,
+    model: str | None,
+    *,
+    notify: bool | None = None,
 ) -> str | None:
     """Set up and save whatever is missing or newly given as an option, and return the profile to run, if any."""
     model_settings = _validate_agent_and_model(terminal.load_settings(), agent, model)
+    may_ask = has_terminal() and not options.yes
+    notify_settings = _choose_notify_settings(terminal, notify, may_ask=may_ask)
     if options.replace or not is_set_up(terminal.load_settings()):
         _run_init_steps(terminal, options)
     elif replace(options, yes=False) != Options(command="up"):
@@ -34,7 +41,7 @@ def prepare_start(
             "ecos is set up already, so the options of `ecos init` count only with --replace."
         )
     _save_model(terminal, model_settings)
-    may_ask = has_terminal() and not options.yes
+    _save_and_apply_settings(terminal, notify_settings)
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
     if agent or (may_ask and is_first_time):
         from bot.cli.up.first_run import prepare_agent  # noqa: PLC0415
@@ -62,6 +69,26 @@ def _validate_agent_and_model(
 
         parse_agent_choice(agent, settings)
     return parse_model_choice(model, settings) if model else {}
+
+
+def _choose_notify_settings(
+    terminal: Terminal, notify: bool | None, *, may_ask: bool
+) -> dict[str, str]:
+    """Return the settings to save for ``--notify`` or ``--no-notify``. Raises Misconfigured."""
+    if notify is None:
+        return {}
+    if notify:
+        from bot.cli.notify.address import choose_addresses  # noqa: PLC0415
+
+        addresses = choose_addresses(
+            terminal.environment, terminal.load_settings(), may_ask=may_ask
+        )
+        print_safe_text("You get a message when it is your turn. --no-notify turns that off.")
+        return {NOTIFY_VARIABLE: addresses}
+    print_safe_text("ecos sends no more messages.")
+    if terminal.environment.get(NOTIFY_VARIABLE, "").strip():
+        print_safe_text(f"Unset {NOTIFY_VARIABLE}, or the next start sends them again.")
+    return {NOTIFY_VARIABLE: ""}
 
 
 def _run_init_steps(terminal: Terminal, options: Options) -> None:

@@ -6,6 +6,7 @@ from contextlib import aclosing
 from bot.cli.agents.run import run_profile
 from bot.cli.client import remote
 from bot.cli.output.formatting import print_safe_text
+from bot.config.variables import KEEP_AWAKE_VARIABLE
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, LIST, SET
 from bot.runner.agents.profiles import load_profile
@@ -22,7 +23,8 @@ async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
     profile = load_profile(agent, None, environment)
     if "daily_minutes" not in profile.limits:
         await _limit_new_profile(environment, agent)
-    await run_profile(environment, profile)
+    # `ecos up` holds the wake lock itself, also without a runner.
+    await run_profile({**environment, KEEP_AWAKE_VARIABLE: "no"}, profile)
 
 
 async def _limit_new_profile(environment: Mapping[str, str], agent: str) -> None:

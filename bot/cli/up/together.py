@@ -10,6 +10,8 @@ from contextlib import aclosing
 import click
 
 from bot.cli.admin.serve import prepare_settings, start_bot, wait_for_stop
+from bot.cli.client.awake import stay_awake_for_work
+from bot.cli.notify.messenger import Messenger
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
@@ -76,7 +78,10 @@ async def _run_until_stopped(
         show_dashboard(address, in_browser=in_browser)
         print_safe_text("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor
-        supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot))
+        messenger = Messenger(
+            terminal.load_settings(), str(replica.dashboard), replica.bot.calls.ports.now()
+        )
+        supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot, messenger))
         busy_profiles = {agent} if agent else set()
         supervisor.keep_running(
             _PINS_WORKER_NAME, PinJobWorker(terminal.load_settings(), busy_profiles)
@@ -86,11 +91,15 @@ async def _run_until_stopped(
             supervisor.start_essential("runner", _run_agent(terminal, agent, stop, busy_profiles)),
         ]
         try:
-            await wait_for_stop(stop, replica)
+            async with stay_awake_for_work(
+                terminal.load_settings(), has_message=messenger.has_message
+            ):
+                await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
             await supervisor.stop_parts(_NEEDS_WORKER_NAME, _PINS_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
+            await messenger.aclose()
 
 
 def _format_sign_in_url(replica: Running) -> str:

@@ -210,6 +210,7 @@ class Lab:
         return {name: text for name, text in plain if not name.startswith("ECOS_")} | {
             "ECOS_DATA_DIR": str(self.folder),
             "ECOS_GITHUB_API_URL": self.stage.box.api_url,
+            "ECOS_KEEP_AWAKE": "no",
             "GH_TOKEN": TOKEN,
             "PYTHONPATH": str(Path(__file__).parents[3]),
             **dict.fromkeys(("NO_PROXY", "no_proxy"), "127.0.0.1"),

@@ -8,6 +8,7 @@ import sysconfig
 from collections.abc import Iterable, Mapping
 
 from bot.config.installation import IN_AGENT_RUN_VARIABLE
+from bot.config.notify import list_secret_addresses
 from bot.config.variables import CREDENTIAL_NAME, is_credential
 from bot.errors import Misconfigured
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
@@ -81,7 +82,8 @@ def select_named_variables(names: Iterable[str], environment: Mapping[str, str])
 def read_credentials(environment: Mapping[str, str]) -> list[str]:
     """Return the secrets that the environment variables of GitHub and ecos hold."""
     return [
+        *list_secret_addresses(environment),
         *extract_secrets_from_variables(
             {name: value for name, value in environment.items() if CREDENTIAL_NAME.fullmatch(name)}
-        )
+        ),
     ]

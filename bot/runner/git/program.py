@@ -12,6 +12,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Self
 
+from bot.config.variables import NOTIFY_VARIABLE
 from bot.errors import Misconfigured, Outage
 from bot.system.child_process import ChildProcess
 from bot.system.locks import FileLock
@@ -106,6 +107,7 @@ class Git:
             for name, value in environment.items()
             if name[:4] != "GIT_" or name.startswith(_INHERITED_VARIABLE_PREFIXES)
         }
+        inherited.pop(NOTIFY_VARIABLE, None)  # Git starts filters and helpers.
         noninteractive = {"GIT_TERMINAL_PROMPT": "0", "GIT_ASKPASS": "", "LC_ALL": "C"}
         if certificate_file := environment.get("SSL_CERT_FILE", "").strip().strip('"'):
             inherited.setdefault("GIT_SSL_CAINFO", certificate_file)

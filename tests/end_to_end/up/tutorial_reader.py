@@ -92,7 +92,7 @@ async def start_command(laptop, line, shown):
     process = await asyncio.create_subprocess_exec(
         *await asyncio.to_thread(get_fork_client_command),
         *arguments,
-        env=laptop.environment | {"TERM": "dumb", "COLUMNS": "120"},
+        env=laptop.environment | {"TERM": "dumb", "COLUMNS": "120", "ECOS_KEEP_AWAKE": "no"},
         stdin=terminal,
         stdout=terminal,
         stderr=terminal,

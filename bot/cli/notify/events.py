@@ -1,0 +1,143 @@
+"""Selects what is worth a message: among the things that need the user, and the merges that have ended."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+from bot.features.awareness.needs import Entry, Wait
+from bot.features.awareness.open_work import OpenWork
+from bot.features.awareness.signal import AwarenessRuleId
+from bot.orchestrator.say.audience import Audience
+from bot.record.clients import PROFILE_FAULTS
+from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
+from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId, RepoId
+
+TURNED_ON = "turned-on"
+PLAN_FINISHED = "plan-finished"
+PLAN_UNFINISHED = "plan-unfinished"
+MERGED = "merged"
+MERGE_STOPPED = "merge-stopped"
+_QUESTIONS = (AwarenessRuleId.QUESTION, AwarenessRuleId.NOT_PLANNED)
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """Something that the user should hear of. It holds no text that a person or an agent wrote."""
+
+    kind: str
+    """The rule of an entry of the brief, the cause of a stall, or one of this module's constants."""
+    keys: frozenset[str]
+    """The identifiers of its causes. The event is news if any of them is."""
+    item: IssueId | None = None
+    since: Instant | None = None
+    is_fault: bool = False
+    """Whether the event may end by itself, and so counts only if it lasts."""
+    is_being_retried: bool = False
+    """Whether an attempt is running that may show that the fault is over."""
+    review_url: str = ""
+    """The address of a plan's review page, which has no key."""
+
+    @property
+    def repo(self) -> RepoId | None:
+        return self.item.repo if self.item else None
+
+
+def list_events(needs: Iterable[Entry], audience: Audience) -> list[Event]:
+    """List the current events, whether or not the user has been told of them."""
+    work = OpenWork(audience)
+    events = (_convert_need(entry, work) for entry in needs)
+    return [*filter(None, events), *_find_ended_merges(audience)]
+
+
+def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
+    if entry.rule is Wait.REVIEW:
+        return _convert_review(entry, work.state)
+    if _was_ordered_by_person(entry, work.state):
+        return None
+    return Event(
+        kind=entry.turns[0].cause.value if entry.rule is Wait.STALLED else entry.rule.value,
+        keys=frozenset({entry.key}),
+        item=entry.item,
+        since=entry.since,
+        is_fault=entry.rule not in _QUESTIONS,
+        is_being_retried=_is_being_retried(entry, work),
+    )
+
+
+def _convert_review(entry: Entry, state: State) -> Event | None:
+    """Return the event for agents' work that awaits a review. GitHub itself tells of other people's pull requests."""
+    assert entry.item is not None
+    if entry.unfinished_count:
+        keys = frozenset({f"{entry.key}:unfinished"})
+        return Event(
+            PLAN_UNFINISHED,
+            keys,
+            entry.item,
+            entry.since,
+            is_fault=True,
+            review_url=entry.review_url,
+        )
+    keys = frozenset(
+        f"review:{pull.repo}#{pull.number}:{_find_delivered_commit(pull, state)}"
+        for pull in entry.pulls or (entry.item,)
+        if is_agent_pull(pull, state) and not _was_reviewed(pull, state)
+    )
+    if entry.pulls:
+        return Event(
+            PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since, review_url=entry.review_url
+        )
+    return Event(entry.rule.value, keys, entry.item, entry.since) if keys else None
+
+
+def _was_reviewed(pull: IssueId, state: State) -> bool:
+    """Return whether a person has asked to merge ``pull`` as it is now."""
+    merge = find_merge_request(pull, state)
+    return merge is not None and merge[1].stage is not MergeStage.NEW_COMMIT
+
+
+def _find_delivered_commit(pull: IssueId, state: State) -> str:
+    """Return the last commit with an agent's work, or the head if no runner has reported one.
+
+    So a repair is news, and a moved pin or the user's own push is not.
+    """
+    results = [result for result in get_pull_tests(pull, state).results if not result.moved_from]
+    return results[-1].commit if results else state.heads.get(pull, "")
+
+
+def _was_ordered_by_person(entry: Entry, state: State) -> bool:
+    if entry.rule is Wait.PAUSED:
+        pause = get_profile_account(entry.name, state).pause
+        return pause is not None and pause.cause is None
+    return entry.rule is Wait.STOPPED
+
+
+def _is_being_retried(entry: Entry, work: OpenWork) -> bool:
+    """Return whether ``entry`` is a runner's fault, and an attempt that the fault would end has begun since."""
+    if entry.rule is not AwarenessRuleId.RUNNER or entry.item not in work.runner_faults:
+        return False
+    failed = work.runner_faults[entry.item].attempt
+    running = (
+        run.attempts[-1]
+        for item, run in AGENT_RUNS.of(work.state).items()
+        if run.is_running and (failed.ending in PROFILE_FAULTS or item.repo == entry.item.repo)
+    )
+    return any(
+        attempt.profile == failed.profile and attempt.token > failed.token for attempt in running
+    )
+
+
+def _find_ended_merges(audience: Audience) -> Iterator[Event]:
+    """Yield an event for each request to merge in which nothing waits any more, unless a person cancelled it all."""
+    for item, request in sorted(MERGE_REQUESTS.of(audience.state).items()):
+        stages = {pinned.stage for pinned in request.pulls}
+        if (
+            request.waiting_pulls
+            or stages <= {MergeStage.CANCELLED}
+            or not audience.can_see_item(item)
+        ):
+            continue
+        kind = MERGED if stages == {MergeStage.MERGED} else MERGE_STOPPED
+        yield Event(kind, frozenset({f"merge:{request.entry}"}), item, request.at)

@@ -1,0 +1,121 @@
+"""Which events give a message, and what it says."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.notify.outbox import LASTING_AFTER
+from bot.features.claims.tools.arguments import Ask
+from bot.features.merging.arguments import RequestMerge
+from bot.features.runs import arguments as runs
+from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from bot.vocabulary import Language
+from tests.cli.notify.harness import DASHBOARD, Phone
+from tests.features.merging.desk import MERGE_ENABLED_POLICY
+from tests.features.merging.merging_harness import start_waiting
+from tests.features.runs.joint_harness import WEB, JointHarness
+from tests.features.runs.run_harness import PROFILE, WAZAA, RunHarness
+
+
+def ask_question(harness):
+    job = harness.job()
+    harness.call(PROFILE, Ask(job.item, "Which currency?", job.token))
+    harness.settle()
+    return job.item
+
+
+def test_only_a_question_asked_after_turning_on_gives_a_message():
+    harness = RunHarness(2)
+    ask_question(harness)
+    phone = Phone(harness)
+
+    item = ask_question(harness)
+
+    link = f"https://github.com/{item.replace('#', '/issues/')}"
+    assert phone.read() == [f"ecos: {item}\nAn agent has a question.\n{link}"]
+    assert phone.read(after=LASTING_AFTER) == []
+
+
+def test_fault_gives_a_message_only_once_its_retry_has_failed_too():
+    harness = RunHarness()
+    phone = Phone(harness)
+    harness.end(harness.job(), AgentAttemptEnding.SIGN_IN)
+    assert phone.read() == []
+    assert phone.read(after=LASTING_AFTER - 10_000) == []
+    retry = harness.job()
+    assert phone.read(after=20_000) == []
+
+    harness.end(retry, AgentAttemptEnding.SIGN_IN)
+
+    (message,) = phone.read()
+    assert "A fault keeps the agent from working." in message
+
+
+def test_finished_plan_gives_one_message_with_its_review_page():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    phone = Phone(harness)
+    harness.join(harness.job())
+    harness.settle()
+    assert phone.read() == []
+
+    harness.join(harness.job())
+    harness.settle()
+
+    (message,) = phone.read() + phone.read(after=LASTING_AFTER)
+    assert "The plan is ready for your review." in message
+    assert message.endswith(f"{DASHBOARD}/review/gerivdb/{harness.plan.replace('#', '/')}")
+
+
+def test_plan_whose_runner_is_gone_is_not_called_finished():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    job = harness.job()
+    phone = Phone(harness)
+    harness.join(job)
+
+    assert phone.read(after=10 * LASTING_AFTER) == []
+    cause, review = phone.read(after=LASTING_AFTER)
+    assert "No agent is there" in cause
+    assert "A part of the plan" in review
+
+
+def test_own_pause_and_a_persons_pull_request_give_no_message():
+    harness = RunHarness()
+    phone = Phone(harness)
+
+    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.act(acts.OpenPull("anna", WAZAA, "By hand", ""))
+    harness.settle()
+
+    assert phone.read() + phone.read(after=LASTING_AFTER) == []
+
+
+@pytest.mark.parametrize(
+    ("checks", "language", "words"),
+    [
+        ("success", Language.ENGLISH, "everything is merged"),
+        ("failure", Language.FRENCH, "La fusion s'est arrêtée"),
+    ],
+)
+def test_ended_merge_of_three_pull_requests_gives_one_message(checks, language, words):
+    desk = start_waiting(policy=replace(MERGE_ENABLED_POLICY, language=language))
+    phone = Phone(desk)
+
+    desk.end_status(state=checks)
+    desk.settle()
+
+    (message,) = phone.read() + phone.read(after=LASTING_AFTER)
+    assert message.startswith(f"ecos: gerivdb/{desk.plan}\n")
+    assert words in message
+
+
+@pytest.mark.long
+def test_cancelled_merge_gives_no_message():
+    desk = start_waiting()
+    phone = Phone(desk)
+
+    desk.ask(RequestMerge(desk.plan, cancel=True))
+
+    assert phone.read(after=LASTING_AFTER) == []
