@@ -74,6 +74,12 @@ def test_only_the_operator_sees_the_agent_with_its_limits():
     assert Visitor(harness, "tom").send("GET", locate_page(harness)).status_code == 403
 
 
+def test_runner_of_a_single_issue_is_no_agent_for_the_plan():
+    harness = RunHarness(parts=2)
+    harness.job(plan=None, issue=harness.issue)
+    assert "No agent is running" in Visitor(harness, "anna").html(locate_page(harness))
+
+
 def test_branch_protection_is_read_like_a_ruleset():
     body = {
         "required_pull_request_reviews": {"required_approving_review_count": 2},

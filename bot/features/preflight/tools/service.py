@@ -24,7 +24,8 @@ from bot.features.runs.service.handlers import RunService
 from bot.messaging.jsonrpc import Nothing
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.model import State
-from bot.vocabulary import RepoId
+from bot.vocabulary import IssueId, RepoId
+from bot.work.plan import find_contained_work
 
 
 class RunnerMachine(Protocol):
@@ -52,7 +53,8 @@ class PreflightService:
         profiles = [
             row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}
         ]
-        connected = [row for row in profiles if row.is_asking or row.running]
+        connected_names = self._find_connected_profiles(caller, plan)
+        connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
         expects_runner = plan or profiles or _acts_as_user(state)
         if not (repos and expects_runner):
@@ -74,6 +76,19 @@ class PreflightService:
 
     async def list_base_tests(self, _: Caller, __: Nothing) -> tuple[BaseTest, ...]:
         return self.machine.list_base_tests() if self.machine else ()
+
+    def _find_connected_profiles(self, caller: Caller, plan: IssueId | None) -> set[str]:
+        """Return the profiles of the connected runners, without those that were started for other work."""
+        work = caller.build_work_model()
+        profiles = set()
+        for runner in self._run_service.collect_live_facts().runners:
+            only_item = runner.plan or runner.issue
+            if not (plan and only_item) or plan in (
+                only_item,
+                *find_contained_work(only_item, work),
+            ):
+                profiles.add(runner.profile)
+        return profiles
 
 
 def _acts_as_user(state: State) -> bool:
