@@ -130,3 +130,17 @@ async def test_terminal_tests_the_base_itself_if_the_bot_is_a_server(laptop):
     finally:
         server.terminate()
         await server.communicate()
+
+
+@pytest.mark.long
+async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop):
+    laptop.install("check", "exit 0")
+    write_profile(laptop, test=["check"])
+    async with propose_split(laptop, "--agent", AGENT) as (up, _):
+        await up.says("Nothing can start")
+        shown = (
+            f"Agent {AGENT}…\nRun its issues together? [Y/n]:\nApproved…\nnoor/app passes on main."
+        )
+        await run_to_its_end(laptop, "ecos approve", shown)
+        (pull,) = await up.until(lambda: laptop.list_pulls("app"))
+    assert "Diary" in pull.title
