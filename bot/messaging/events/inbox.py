@@ -25,7 +25,7 @@ _ADVICE_BY_STATUS_OR_TYPE = {
     "claim.edited": "The issue was edited: read `context` again.",
     "claim.overlap": "Somebody else changes some of your paths: `inbox` lists them with your claim.",
     "assigned": "Somebody was assigned on GitHub: stop work on it.",
-    "removed": "A person ended your claim, or another agent took over its repair: stop work on it.",
+    "removed": "A person ended your claim, or another agent or installation of ecos took over: stop work on it.",
     "unmerged": "The pull request was closed without a merge, which ended your claim.",
 }
 
