@@ -23,6 +23,7 @@ from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
 from bot.feature_list import register_features
+from bot.lab.demo import run as demo
 from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry
@@ -33,6 +34,7 @@ from tests.cluster import etcd_servers
 from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.data_folders import CONFORMANCE
+from tests.lab.sandbox.client import private_key
 from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
@@ -68,6 +70,9 @@ for phase in ("connect", "read", "write", "pool"):
 
 # Loading the certificate authorities for each client would take longer than most tests.
 vars(transports).update(create_ssl_context=cache(create_ssl_context))
+
+# So would making and checking an RSA key for the App of each simulated GitHub.
+vars(demo).update(new_key=private_key)
 
 shorten_pauses_of_uvicorn()
 register_features()
