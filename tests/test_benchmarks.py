@@ -147,6 +147,7 @@ def test_overlapping_claims_on_same_item_are_counted_as_double_claims() -> None:
     assert doubles([*apart, Held("a", 2, 3), Held("a", 4, 5)]) == 2
 
 
+@pytest.mark.long
 def test_generated_repositories_match_statistics_of_real_repositories() -> None:
     data = generate(Shape()).values()
     items = [item for repo in data for item in repo.items.values()]

@@ -148,6 +148,7 @@ def test_inline_html_in_markdown_is_stripped_without_extra_blank_lines(
     assert lines == ["Costs $2 in x#2, <sub>", "", "Small"]
 
 
+@pytest.mark.long
 def test_status_works_when_stdout_encoding_is_not_utf_8(folder: Path) -> None:
     given = {"ECOS_DATA_DIR": str(folder), "PYTHONIOENCODING": "cp1252"}
 

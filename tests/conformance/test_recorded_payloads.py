@@ -207,6 +207,7 @@ def mutate_payload(example: dict[str, Any], dice: Random) -> bytes:
     return bytes(body)
 
 
+@pytest.mark.long
 @given(st.integers(0, 2**64))
 def test_fuzzed_webhook_payloads_never_crash_the_translator(
     recordings: Recordings, seed: int

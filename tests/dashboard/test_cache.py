@@ -168,6 +168,7 @@ def test_page_is_not_stale_after_a_dashboard_action(large: AgentHarness) -> None
     assert is_closed(anna)
 
 
+@pytest.mark.long
 def test_cache_warming_precomputes_the_home_page_and_search_titles(
     large: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -34,6 +34,7 @@ def test_parsers_keep_their_invariants_for_random_text_inserted_into_valid_input
         TARGETS[target](fuzz_input)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("target", ["links", "commands", "plans", "papers"])
 def test_markdown_parsers_keep_their_invariants_for_every_fuzz_fragment(target: str) -> None:
     """So few random examples leave out many fragments."""

@@ -96,6 +96,7 @@ def test_normalizing_a_long_run_of_combining_accents_does_not_take_quadratic_tim
     assert split_normalized_words(name) == [normalize_words(name)] == ["e"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["section", "end"])
 def test_forged_section_markers_do_not_cost_a_function_call_per_line(kind: str) -> None:
     body = "\n" * 30_000 + f"<!-- ecos:{kind} plan 29000 {'0' * 20} -->\n" * 64 + "\n" * 30_000

@@ -317,6 +317,7 @@ def test_response_body_over_the_size_limit_is_discarded(monkeypatch: pytest.Monk
     assert (outcome.status, outcome.body, after.status) == (200, None, 200)
 
 
+@pytest.mark.long
 def test_a_full_page_of_the_longest_comments_is_read() -> None:
     longest = [COMMENT | {"id": nth, "body": "é" * 65_536} for nth in range(1, 101)]
     content = json.dumps(longest).encode()

@@ -136,6 +136,7 @@ def test_racing_user_edit_is_lost_when_restore_is_disabled(
     assert lost
 
 
+@pytest.mark.long
 def test_body_restore_loops_when_earlier_restores_are_not_tracked(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

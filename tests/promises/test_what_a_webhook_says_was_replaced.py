@@ -99,7 +99,7 @@ def test_user_text_is_unchanged_without_racing_edit_even_if_webhook_misreports_o
     assert harness.list_reply_texts(PLAN) == []
 
 
-@pytest.mark.parametrize("field", mark_long_except(WRONG, "wrong", "absent"))
+@pytest.mark.parametrize("field", mark_long_except(WRONG, "wrong"))
 def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_body(
     field: str,
 ) -> None:

@@ -88,6 +88,7 @@ def test_event_stream_is_identical_regardless_of_activity_hidden_from_reader(
     check_that_events_add_up_to_the_state(first)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("leak", ["index", "sums", "blockers"])
 def test_event_stream_comparison_detects_injected_leak_of_private_data(
     leak: str, monkeypatch: pytest.MonkeyPatch

@@ -241,6 +241,7 @@ def test_auto_updated_section_is_redrafted_when_its_linked_issue_closes() -> Non
     assert "is closed" in anew
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("where", [labels, visibility, audience])
 def test_comparison_of_writes_detects_a_planted_leak_of_hidden_activity(
     where: ModuleType, monkeypatch: pytest.MonkeyPatch

@@ -278,6 +278,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("bug", BUGS)
 def test_reference_model_detects_a_planted_bug_in_claim_handling(
     bug: str, monkeypatch: pytest.MonkeyPatch

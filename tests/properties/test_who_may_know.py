@@ -277,6 +277,7 @@ def test_writes_and_api_calls_in_a_visible_repository_do_not_depend_on_a_hidden_
         assert first == second
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("text", "leaks"),
     [

@@ -67,6 +67,7 @@ def entry(kind: str, payload: bytes) -> Entry:
     return Entry(Index(7), Term(1), kind, "key", payload, Instant(0))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("noun", RECORD_TYPES, ids=codec.get_kind_name)
 @settings(max_examples=settings().max_examples // 4)
 @given(data=st.data())

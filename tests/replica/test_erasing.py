@@ -16,6 +16,7 @@ from bot.record.text import Place
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.snapshot import compute_state_hash, serialize_state
 from bot.vocabulary import RepoName
+from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.features.drafts.drafts_harness import DOCS, start_with_plan, start_with_proposal
 from tests.replica.erasing_harness import list_stored_texts
@@ -240,7 +241,7 @@ def moments() -> Iterator[int]:
     return iter(range(first, len(with_gossip(ReplicaHarness()).effects), 1 if LONG else 4))
 
 
-@pytest.mark.parametrize("kept_anyway", [0.0, 1.0])
+@pytest.mark.parametrize("kept_anyway", mark_long_except([0.0, 1.0], 1.0))
 def test_deleted_comment_text_is_erased_despite_a_crash_at_any_point(kept_anyway: float) -> None:
     for moment in moments():
         course = SimulationSettings(crashes=frozenset({moment}), kept=kept_anyway)

@@ -55,6 +55,7 @@ def test_event_is_parked_when_its_decision_is_superseded_too_often(
     assert parked(harness) == ["superseded 3 times"]
 
 
+@pytest.mark.long
 def test_many_sub_issues_of_one_parent_are_each_decided_once_despite_slow_commits() -> None:
     """Each sub-issue is mirrored to GitHub, and each receipt changes the parent on which later decisions depend."""
     harness = ReplicaHarness(SimulationSettings(commit=400))

@@ -92,6 +92,7 @@ async def test_no_trial_task_starts_after_the_daily_attempt_limit_is_reached(mac
     assert count_starts(machine) == 1
 
 
+@long
 async def test_failure_without_a_trial_is_given_back_once_a_later_trial_shows_an_outage(machine):
     assert await machine.run_once("exit 1", attempts=1, daily_attempts=1) == ["crashed"]
     machine.lab.open("api", "Add an index")
@@ -111,6 +112,7 @@ async def test_outage_that_interrupts_the_last_attempt_publishes_nothing(machine
     assert (machine.lab.pulls(), await list_runs(machine)) == ({}, [(0, None)])
 
 
+@long
 async def test_issue_edit_is_shown_to_the_agent_again_after_an_outage_with_exit_code_zero(machine):
     assert await machine.run_once(WORK, "test ! -e 1.txt", daily_attempts=1) == ["tests-failed"]
     machine.lab.act(acts.EditIssue(USER, API, 1, body="With an index."))

@@ -327,6 +327,7 @@ async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_pl
     assert len(list_subjects(machine.lab, first)) == 2
 
 
+@pytest.mark.long
 async def test_two_machines_that_push_one_after_the_other_keep_both_sections(
     machine, tmp_path, monkeypatch
 ):

@@ -16,6 +16,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths, load_pro
 from bot.runner.git.work_folder import Copy
 from bot.runner.libraries import siblings
 from bot.vocabulary import RepoName, Visibility
+from tests.choice import mark_long_except
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
@@ -53,6 +54,7 @@ async def test_base_branch_is_tested_with_sibling_copies_of_closed_blockers_repo
         assert "/wbase/" in passed_in.read_text()
 
 
+@pytest.mark.long
 async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_reason(
     machine, monkeypatch
 ):
@@ -148,7 +150,7 @@ def test_git_in_a_sibling_copy_does_not_discover_an_enclosing_repository(tmp_pat
         assert b"not a git repository" in ran.stderr
 
 
-@pytest.mark.parametrize("has_siblings", [False, True])
+@pytest.mark.parametrize("has_siblings", mark_long_except([False, True], True))
 async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished_work(
     tmp_path, has_siblings
 ):

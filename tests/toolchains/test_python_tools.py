@@ -48,11 +48,7 @@ def require(projects, *requirements, more=""):
     projects.commit(projects.app)
 
 
-@pytest.mark.parametrize(
-    "projects",
-    [UvKit, *(pytest.param(kit, marks=long) for kit in (UvGitKit, PipKit, PipGitKit))],
-    indirect=True,
-)
+@with_kits(UvKit, UvGitKit, PipKit, PipGitKit)
 def test_app_passes_with_the_linked_library_and_then_with_the_moved_pin(projects):
     kit = projects.kit
     write_files(projects.library, kit.library_change)

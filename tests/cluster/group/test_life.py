@@ -40,6 +40,7 @@ async def assert_command_gets_one_reply(group: BotGroup, receiver: str) -> None:
     assert len({run.bot.ledger.get_head() for run in group.up.values()}) == 1
 
 
+@pytest.mark.long
 def test_group_founded_on_a_standalone_ledger_survives_leader_crash_and_disk_loss(
     tmp_path: Path,
 ) -> None:

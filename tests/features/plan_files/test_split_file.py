@@ -114,6 +114,7 @@ async def test_plan_file_becomes_one_master_issue_and_a_change_proposes_only_new
         assert len(parts) == 2
 
 
+@long
 async def test_split_instruction_without_a_model_fails_but_reports_the_written_master_issue(
     tmp_path, capfd
 ):

@@ -28,6 +28,7 @@ from bot.record.observed import STAND_IN_USER_ID
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import HOUR, CommentId, Duration, Index, Permission
+from tests.choice import mark_long_except
 from tests.features.drafts.drafts_harness import DOCS, read_theory_section
 from tests.features.drafts.drafts_harness import PLAN as PLAN_TEXT
 from tests.features.polling.harness import PollingHarness
@@ -68,7 +69,7 @@ def test_writes_by_ecos_are_not_attributed_to_the_token_owner() -> None:
     assert (harness.heard_from("anna"), harness.labels(CHORE), harness.warnings) == ([], [], [])
 
 
-@pytest.mark.parametrize("ahead", [-HOUR, HOUR])
+@pytest.mark.parametrize("ahead", mark_long_except([-HOUR, HOUR], HOUR))
 def test_own_issue_events_are_recognized_when_the_local_clock_is_an_hour_off(ahead: int) -> None:
     harness = PollingAgentHarness()
     harness.ahead = ahead
@@ -287,7 +288,7 @@ def test_comment_signing_key_appears_neither_in_the_log_nor_on_github() -> None:
     assert repr(key)[2:-1] not in public
 
 
-@pytest.mark.parametrize("new_ids", [False, True])
+@pytest.mark.parametrize("new_ids", mark_long_except([False, True], True))
 def test_ecos_recognizes_its_own_comments_after_an_issue_transfer(new_ids: bool) -> None:
     harness = start_with_each_kind_of_write()
     old = find_roll_up_comment(harness)

@@ -12,7 +12,6 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.merging import PASSED
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import CommentId, IssueRef, RepoName
-from tests.conftest import LONG
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.random_harness import PEOPLE, PLACES, TEXTS
@@ -119,7 +118,8 @@ def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object
     return outcome
 
 
-@pytest.mark.parametrize("seed", range(60 if LONG else 1), ids=lambda seed: f"seed-{seed}")
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(60), ids=lambda seed: f"seed-{seed}")
 def test_polling_and_webhooks_give_the_same_github_state_after_each_random_step(seed: int) -> None:
     twins = Twins(seed, None if seed % 4 == 3 else "anna")
     hooked, polled = twins.both

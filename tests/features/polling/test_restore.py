@@ -22,6 +22,7 @@ from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.text.escape import escape_for_github, unescape_github_text
 from bot.vocabulary import DAY, RepoName
+from tests.choice import mark_long_except
 from tests.features.polling.restore_harness import (
     CHORE,
     GUIDE,
@@ -237,7 +238,7 @@ def test_hold_for_a_not_planned_proposal_survives_data_loss_until_a_release_comm
     assert not laptop.is_on_hold()
 
 
-@pytest.mark.parametrize("way", ["token", "app"])
+@pytest.mark.parametrize("way", mark_long_except(["token", "app"], "token"))
 def test_outsiders_copies_of_ecos_texts_create_no_link_approval_or_hold_after_data_loss(way):
     laptop = Laptop(way)
     laptop.ask()
@@ -328,6 +329,7 @@ def test_restore_replays_an_unlink_although_the_plan_was_edited_since():
     assert (CHORE, "part-of", PLAN) not in laptop.links()
 
 
+@long
 def test_the_issues_that_another_installation_filed_are_not_proposed_again():
     laptop = Laptop("token")
     history, journal = laptop.history, laptop.own_writes
@@ -386,6 +388,7 @@ def test_forged_reply_by_a_stranger_does_not_make_a_restore_replay_a_refused_com
     assert (CHORE, "depends-on", "FLUENCE#20") in laptop.links()
 
 
+@long
 def test_failed_unlink_does_not_overrule_a_later_plan_ordering_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos unlink WAZAA#31", "FLUENCE#20")

@@ -65,6 +65,7 @@ def test_switch_from_token_to_app_keeps_the_state_and_the_rollup_comment(
     assert (harness.labels(CHORE), harness.warnings) == ([], [])
 
 
+@pytest.mark.long
 def test_switch_to_app_without_the_write_journal_keeps_the_rollup_and_its_signature() -> None:
     harness = start_with_each_kind_of_write()
     old, harness.own_writes = find_roll_up_comment(harness), None

@@ -224,7 +224,8 @@ def test_trust_between_a_private_and_a_public_repository_gets_a_warning() -> Non
     assert "the private noor/app to the public noor/core" in warning
 
 
-@pytest.mark.parametrize("count", [22, pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("count", [22, 200])
 def test_idle_account_makes_twenty_collaborator_list_requests_a_minute(count: int) -> None:
     harness = ReplicaHarness(
         policy=build_policy(), store=build_store(more=count - 2)

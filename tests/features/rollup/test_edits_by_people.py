@@ -89,6 +89,7 @@ def test_reply_edited_by_a_person_is_not_overwritten() -> None:
         assert replies(harness)[:before] == left, moment
 
 
+@pytest.mark.long
 def test_deleted_reply_is_not_reposted_and_deleted_rollup_returns_on_the_next_change() -> None:
     for moment in MOMENTS:
         harness, before, _ = meddled(deletes, moment)

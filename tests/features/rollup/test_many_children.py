@@ -25,6 +25,7 @@ from bot.vocabulary import (
     Relation,
     TextId,
 )
+from tests.choice import mark_long_except
 from tests.orchestrator.decider import ANNA, PLAN, WAZAA, Decider
 from tests.state.logs import START
 
@@ -65,7 +66,7 @@ def one_more(decider: Decider, relation: Relation) -> tuple[int, tuple[Action, .
     return counted, decided.actions
 
 
-@pytest.mark.parametrize("relation", WORDS)
+@pytest.mark.parametrize("relation", mark_long_except(WORDS, Relation.PART_OF))
 def test_adding_a_child_issue_costs_the_same_with_20_or_1000_children(relation: Relation) -> None:
     few, wanted = one_more(hub(FEW, relation), relation)
     many, found = one_more(hub(MANY, relation), relation)

@@ -378,6 +378,7 @@ def test_rollup_urls_use_the_redirect_host_to_avoid_cross_references() -> None:
     assert "https://github.com" not in play.shown()
 
 
+@pytest.mark.long
 def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()

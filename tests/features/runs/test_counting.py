@@ -10,6 +10,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from bot.state.feature_tables.claims import CLAIMS, list_issues_closed_by
 from bot.state.feature_tables.taken import find_taken_reason
+from tests.choice import mark_long_except
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
@@ -143,7 +144,9 @@ def test_green_checks_reset_the_repair_count_a_limited_number_of_times(run):
     assert run.count_repairs(pass_then_fail, most=20) == MAX_COUNT_RESETS + MAX_REPAIR_TURNS
 
 
-@pytest.mark.parametrize("place", ["pull request", "issue", "terminal", "review", "answer"])
+@pytest.mark.parametrize(
+    "place", mark_long_except(["pull request", "issue", "terminal", "review", "answer"], "issue")
+)
 def test_request_by_a_person_with_rights_resets_the_exhausted_repair_limit(run, place):
     run.use_up_repairs()
     if place == "terminal":

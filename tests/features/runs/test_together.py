@@ -182,6 +182,7 @@ def test_log_rejects_a_run_start_that_would_create_a_pull_request_cycle():
     assert back not in AGENT_RUNS.of(crew.state)
 
 
+@pytest.mark.long
 def test_blocked_label_is_removed_and_restored_as_the_joint_run_progresses():
     crew, second, third = start_chain()
 
@@ -242,6 +243,7 @@ def test_commit_for_another_issue_does_not_resolve_a_change_request():
     assert crew.job().needs_repair == ("changes-requested",)
 
 
+@pytest.mark.long
 def test_retest_of_dependents_waits_for_the_last_new_issue_of_the_joint_pull_request():
     crew, _, third = join_chain()
     crew.add(API, crew.add(API))

@@ -217,6 +217,7 @@ def test_invalid_notes_and_unsupported_yjs_content_are_refused(write: Any, said:
         ada.check(SessionDocument())
 
 
+@pytest.mark.long
 def test_a_large_update_is_split_for_gossip() -> None:
     ada = Writer("ada", 2**52)
     ada.pad += "a" + "😀" * 100_000

@@ -206,6 +206,7 @@ def test_session_replies_in_other_repositories_are_deleted_when_the_issue_become
     assert team.list_reply_texts("FLUENCE#20") == []
 
 
+@pytest.mark.long
 def test_old_session_gets_an_expiry_notice_then_closes_and_is_later_deleted() -> None:
     team = Team()
     team.sends("ada", Verb.NOTE, text="shared")
@@ -242,6 +243,7 @@ def test_session_stays_open_for_two_weeks_after_a_late_warning(days_asleep: int)
     assert team.session().closed
 
 
+@pytest.mark.long
 def test_session_is_not_warned_about_while_github_is_out_of_reach() -> None:
     team = Team()
     contact = team.replica.contact

@@ -1,5 +1,7 @@
 """Splits on a laptop that polls, before it has read the issues that it has just filed."""
 
+import pytest
+
 from bot.features.split import comment
 from bot.lab.sandbox import acts
 from bot.record.inbound import TerminalCommandSubmitted
@@ -40,6 +42,7 @@ def test_line_whose_filed_issue_is_not_polled_yet_is_not_proposed_again():
     assert [issue.title for issue in issues] == ["T2 Exposer le solde"]
 
 
+@pytest.mark.long
 def test_split_adds_a_dependency_on_a_new_issue_that_is_not_polled_yet():
     laptop = propose_without_the_middle()
     laptop.run("approve")

@@ -60,6 +60,7 @@ def test_postponed_tasks_and_open_questions_are_proposed_unticked():
     )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("cell", ["T2", "Toutes"])
 def test_second_split_proposes_a_dependency_added_between_already_filed_rows(cell):
     world = start_with_split_proposal(PLAN.replace("| T2 | À", "| T1 | À"))

@@ -323,6 +323,7 @@ def test_standby_installation_ends_the_claim_of_a_connected_agent_and_says_why()
     assert harness.call("ada", Claim(harness.issue))["ok"]
 
 
+@long
 def test_takeover_answers_only_commands_that_the_other_installation_left_unanswered():
     first, second = start_two("anna", copied=True)
     assert count_answers(first, second) == 1

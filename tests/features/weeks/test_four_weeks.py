@@ -18,7 +18,6 @@ from bot.record.action import make_action_id
 from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
 from bot.state.maintained_aspects import find_maintained_comment
 from bot.vocabulary import FOREVER, IssueRef
-from tests.conftest import LONG
 from tests.features.weeks.laptop import HIDDEN_REPOSITORY, PLANS
 from tests.features.weeks.people import (
     LINK_COMMANDS,
@@ -38,7 +37,8 @@ _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*
 _REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
 
 
-@pytest.mark.parametrize("seed", range(200 if LONG else 1), ids=lambda seed: f"seed-{seed:03}")
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(200), ids=lambda seed: f"seed-{seed:03}")
 def test_four_simulated_weeks_on_a_laptop_end_like_an_always_on_bot(seed):
     weeks = FourWeekSimulation(seed)
     try:

@@ -38,6 +38,7 @@ IN_PATH = {
 }  # fmt: skip
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method} {route.path}")
 def test_no_endpoint_fails_for_a_wrong_value(route: Route) -> None:
     world = world_from(parse_story(SMALL, "small.yml"), None)

@@ -87,6 +87,7 @@ def test_seeds_hold(first: int) -> None:
         assert one.holds, "\n".join((*one.story, *one.lines("gossip")))
 
 
+@pytest.mark.long
 def test_the_terminal_repeats_a_run(capsys: pytest.CaptureFixture[str]) -> None:
     words = ["simulate", "--above=gossip", "--seed=7", "--minutes=0.3", "--replicas=4", "--trace"]
     first, second = ((main(words, {}), capsys.readouterr().out) for _ in range(2))

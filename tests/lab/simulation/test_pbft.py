@@ -67,6 +67,7 @@ def test_a_planted_bug_is_found(name: str) -> None:
     )
 
 
+@pytest.mark.long
 def test_the_terminal_repeats_a_run(capsys: pytest.CaptureFixture[str]) -> None:
     words = ["simulate", "--above=pbft", "--seed=18", "--minutes=0.1", "--replicas=4", "--trace"]
     first, second = ((main(words, {}), capsys.readouterr().out) for _ in range(2))

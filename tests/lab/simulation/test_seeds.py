@@ -45,6 +45,7 @@ def test_the_log_and_its_reads_hold_whatever_fails(first: int, record_property: 
     assert sorted(what for what in expected if not counts[what]) == []
 
 
+@pytest.mark.long
 def test_disks_are_lost_in_either_way() -> None:
     counts: Counter[str] = Counter()
     for seed in (2 * LOSSES, 10 * LOSSES):

@@ -15,6 +15,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
 from bot.vocabulary import HOUR, IssueId
+from tests.choice import mark_long_except
 from tests.lab.sandbox.client import START
 from tests.orchestrator.act.backlog_harness import (
     MINUTE,
@@ -73,7 +74,11 @@ def _every(harness: ReplicaHarness) -> list[IssueId]:
     return [item for item in harness.world.store.issues if item.repo == harness.id("WAZAA#29").repo]
 
 
-@pytest.mark.parametrize("crash", [False, True], ids=["one leader", "another one from the middle"])
+@pytest.mark.parametrize(
+    "crash",
+    mark_long_except([False, True], True),
+    ids=["one leader", "another one from the middle"],
+)
 def test_hourly_write_limit_holds_across_restart(crash: bool) -> None:
     harness = ReplicaHarness(
         SimulationSettings(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40)

@@ -11,6 +11,7 @@ from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status
 from bot.orchestrator.act import task_builder
 from bot.state.fold import outbox
 from bot.vocabulary import Duration
+from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
@@ -71,7 +72,9 @@ def test_without_crashes_reply_reactions_rollup_and_label_appear_once() -> None:
     )
 
 
-@pytest.mark.parametrize("kept", [0.0, 1.0], ids=["lost", "committed all the same"])
+@pytest.mark.parametrize(
+    "kept", mark_long_except([0.0, 1.0], 1.0), ids=["lost", "committed all the same"]
+)
 def test_crash_at_any_step_gives_same_visible_result(kept: float) -> None:
     """``kept``: what had been proposed and was not yet committed is lost, or is not."""
     for nth in range(int(kept), EFFECTS, EVERY):
@@ -102,6 +105,7 @@ def _forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(task_builder, "find_time_if_before_term", lambda *_: None)
 
 
+@pytest.mark.long
 def test_crash_duplicates_reply_when_attempts_are_not_logged(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -24,6 +24,7 @@ from bot.record.inbound import (
 )
 from bot.record.payload import Attempting, Failed, Received
 from bot.vocabulary import DeliveryId, RepoName, UserId, Visibility
+from tests.choice import mark_long_except
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
@@ -48,6 +49,7 @@ def shut_out() -> ReplicaHarness:
     return harness
 
 
+@pytest.mark.long
 def test_refresh_with_failing_reads_backs_off_and_gives_up_after_a_day() -> None:
     harness = shut_out()
     harness.wait(HOUR)
@@ -193,7 +195,7 @@ def close_plan(harness: ReplicaHarness) -> None:
     harness.act(acts.CloseIssue("anna", WAZAA, 29))
 
 
-@pytest.mark.parametrize("change", [accept, say_again, rename, close])
+@pytest.mark.parametrize("change", mark_long_except([accept, say_again, rename, close], accept))
 def test_refused_sub_issue_is_retried_after_relevant_change(
     unmirrored: ReplicaHarness, change: Callable[[ReplicaHarness], None]
 ) -> None:

@@ -117,6 +117,7 @@ async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_i
     assert origin.files(work.branch) == ["b.txt"]
 
 
+@pytest.mark.long
 async def test_binary_conflict_is_reported_until_the_agent_stages_the_file(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"logo.png": "\0ours"})
@@ -187,6 +188,7 @@ async def test_agents_stash_conflict_without_markers_is_detected(origin, committ
     assert (await work.collect_changes()).findings == {"a.txt": PathProblem.CONFLICT}
 
 
+@pytest.mark.long
 async def test_rename_rename_conflict_is_detected_and_can_be_resolved(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"a.txt": None, "ours.txt": "one\n"})

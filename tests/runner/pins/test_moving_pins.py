@@ -216,6 +216,7 @@ async def test_issue_that_runs_alone_after_its_librarys_merge_gets_a_stand_in_an
         await plan.check_fresh_clone("web", plan.get_branch().ref.name)
 
 
+@pytest.mark.long
 async def test_person_is_asked_for_a_release_and_failed_ci_starts_no_repair_meanwhile(released):
     plan = released
     await plan.skip_minutes(1)
