@@ -12,13 +12,7 @@ from tests.runner.sweep.network import Way, shorten_pauses
 from tests.runner.sweep.whole_path import WholePath
 
 ONLY_KIND = os.environ.get("ECOS_SWEEP_KIND", "")
-GROUPS = {
-    "bot-reads": ("bot GET",),
-    "bot-writes": ("bot P", "bot DELETE"),
-    "runner": ("runner",),
-    "git": ("git",),
-    "rpc": ("rpc",),
-}
+GROUPS = {"bot": ("bot",), "machine": ("runner", "git", "rpc")}
 """The kinds that fail in the same run, by their beginnings."""
 
 

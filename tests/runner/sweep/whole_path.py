@@ -17,7 +17,7 @@ from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins
 from bot.lab.sandbox.model.commits import tip
 from bot.record.draft import DraftPurpose
 from bot.runner.slots import AgentRunner
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.repairs import list_flaw_names
@@ -44,8 +44,8 @@ ISSUES = ("shop/api#2", "shop/api#3", "shop/web#1")
 LIBRARY_PULL = "shop/api#4"
 TEST_COMMAND = ("sh", "-c", "test ! -e issue-1.txt || test -e api/issue-3.txt")
 """The work in the app passes only with that in the library."""
-MAX_IDLE_GLANCES = 300
-"""A step has stalled after this many glances at which nothing was at work. Each skips ten seconds."""
+MAX_IDLE_GLANCES = 1_000
+"""A step has stalled after this many glances at which nothing was at work."""
 
 
 class WholePath:
@@ -61,6 +61,7 @@ class WholePath:
         self._step = ""
         self._faults = set()
         self._events = []
+        self._running = None
 
     def _choose_fault(self, kind):
         fault = (kind, self._step, len(self._store.commits))
@@ -88,9 +89,11 @@ class WholePath:
             limits = runs.ProfileLimits(attempts=1)
             runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", plan=PLAN, limits=limits))
             async with aclosing(self.network):
+                # Otherwise a pull request could take the number of an issue that is filed late.
+                await self._split_and_approve()
                 self._running = asyncio.create_task(runner.run())
                 try:
-                    return await self._act_as_person()
+                    return await self._review_and_merge()
                 finally:
                     runner.stop()
                     await self._running
@@ -108,12 +111,16 @@ class WholePath:
         await lab.stage.rest()
         await machine.parts.bot.call(TOGETHER, runs.Together(PLAN))
 
-    async def _act_as_person(self):
+    async def _split_and_approve(self):
         lab = self._lab
         lab.comment(PLAN, "/ecos split")
         await self._wait("split", self._is_proposal_shown)
         await self._let_time_pass()
         lab.comment(PLAN, "/ecos approve")
+        await self._wait("filing", lambda: len(self._store.issues) > len(ISSUES))
+
+    async def _review_and_merge(self):
+        lab = self._lab
         await self._wait("run", lambda: self._is_ready_for_review(deliveries=3))
         lab.comment(LIBRARY_PULL, "/ecos repair Add a line.")
         await self._wait("repair", lambda: self._is_ready_for_review(deliveries=4))
@@ -140,15 +147,17 @@ class WholePath:
         """Run CI until ``condition`` holds, and skip the waits while nothing is at work."""
         self._step = step
         for _ in range(MAX_IDLE_GLANCES):
-            await asyncio.sleep(0.1)
+            await asyncio.sleep(0.02 if step == "merge" else 0.3)
             while self._is_anything_at_work():
-                assert not self._running.done()
+                assert not (self._running and self._running.done())
                 await self._lab.stage.bot.mind()
                 await asyncio.sleep(0.05)
             self._ci.run_jobs()
+            assert not any(run.need for run in AGENT_RUNS.of(self._state).values())
             if condition():
                 return
-            self._lab.skip(10_000)
+            # After a long leap the last poll looks outdated, and ecos merges nothing.
+            self._lab.skip(2_000 if step == "merge" else 10_000)
         details = [event.detail for event in self._events if event.ending]
         raise AssertionError(
             "\n".join((f"The {step} stalls.", *details, *self._lab.comments(PLAN)[-2:]))
