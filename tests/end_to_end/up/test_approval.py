@@ -144,3 +144,4 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
         await run_to_its_end(laptop, "ecos approve", shown)
         (pull,) = await up.until(lambda: laptop.list_pulls("app"))
     assert "Diary" in pull.title
+    assert "no open issue" not in up.output
