@@ -4,10 +4,8 @@ from collections import defaultdict
 from collections.abc import Collection, Hashable
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
-from bot.features.split.facts import SPLITS
 from bot.vocabulary import IssueId
 
 _CAUSES_WITH_OWN_ENTRY = frozenset(
@@ -23,6 +21,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
         TurnCause.REVIEW,
         TurnCause.UNREPAIRED,
         TurnCause.PIN,
+        TurnCause.PROPOSAL,
         TurnCause.MERGE_STOPPED,
     }
 )
@@ -65,10 +64,6 @@ def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str
         return turn.profile in paused_profiles
     if turn.cause is TurnCause.BASE:
         return any(reported.repo == item.repo for reported in work.runner_faults)
-    if turn.cause is TurnCause.UNSPLIT:
-        if (split := SPLITS.of(work.state).get(item)) and split.underway:
-            return True  # Its issues are being filed.
-        return any(draft.item == item for draft in OPEN_DRAFTS.of(work.state).values())
     if turn.cause is TurnCause.NOT_CLOSED and work.get_plan_items(item):
         # A finished plan that holds up nothing is only worth a look, as `closable`.
         model = work.model

@@ -80,6 +80,7 @@ class TurnCause(StrEnum):
     MERGE_STOPPED = "merge-stopped"
     NOT_CLOSED = "not-closed"
     """The work is merged, but the issue is still open."""
+    PROPOSAL = "proposal"
     UNSPLIT = "unsplit"
     """All that is left of the plan are tasks without an issue."""
     HELD = "held"

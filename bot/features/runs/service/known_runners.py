@@ -8,6 +8,7 @@ from bot.features.runs import arguments as types
 from bot.features.runs.service.units import convert_limits_to_settings
 from bot.features.runs.turns.live_facts import Runner
 from bot.frozen import replace
+from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, LimitSettings
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
@@ -97,11 +98,14 @@ class KnownRunners:
     def list_connected(self, state: State, now: Instant) -> tuple[Runner, ...]:
         """List the runners that have just called, or that have an attempt.
 
-        Of a busy runner that has asked an earlier bot or another replica, only the name is known.
+        Of a busy runner that has asked an earlier bot or another replica, the plan and the skills are unknown.
         """
         runners = {
-            (profile, booking.runner): Runner(profile, booking.runner)
+            (profile, booking.runner): Runner(
+                profile, booking.runner, repos=frozenset(find_agent_repositories(agent, state))
+            )
             for profile, account in PROFILE_ACCOUNTS.of(state).items()
+            if (agent := find_agent_by_name(profile, state))
             for booking in account.running
         }
         for key, connection in self._connections.items():

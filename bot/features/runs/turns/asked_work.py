@@ -53,8 +53,8 @@ def _list_given_plans(
     for runner in runners:
         if named_item := runner.plan or runner.issue:
             yield named_item
-        elif not state.policy.agent_rules.label:
-            yield from work.masters
+        elif runner.is_described and not state.policy.agent_rules.label:
+            yield from (master for master in work.masters if runner.works_in(master.repo))
     parents = {parent for issue in given_issues for parent in work.find_containing_items(issue)}
     for plan in filter(work.is_open, parents):
         items = compute_progress(plan, work).items

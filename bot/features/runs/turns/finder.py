@@ -3,12 +3,15 @@
 from functools import cache, cached_property, partial
 
 from bot.features.claims.repairs.rules import may_take_repair
+from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.runs.turns.asked_work import find_asked_work
 from bot.features.runs.turns.live_facts import LiveFacts, Runner
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.turns.start import StartChecker
+from bot.features.split.facts import SPLITS
+from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.claims import (
@@ -122,6 +125,11 @@ class TurnFinder:
         """Return the turn at a plan that has no open part."""
         if self._get_remaining_items(plan):
             return Turn(plan, TurnCause.BLOCKED)
+        if (split := SPLITS.of(self._state).get(plan)) and split.underway:
+            return Turn(plan, TurnCause.CATCHING_UP)  # Its issues are being filed.
+        for name in list_open_drafts(plan, self._state, DraftPurpose.SPLIT):
+            is_proposed = OPEN_DRAFTS.of(self._state)[name].comment is not None
+            return Turn(plan, TurnCause.PROPOSAL if is_proposed else TurnCause.CATCHING_UP)
         progress = compute_progress(plan, self.work)
         is_finished = progress.pieces and not progress.list_pieces_with_status(None)
         return Turn(plan, TurnCause.NOT_CLOSED if is_finished else TurnCause.UNSPLIT)
@@ -211,7 +219,7 @@ class TurnFinder:
         return [
             runner
             for runner in self._live.runners
-            if runner.repos is None or issue.repo in runner.repos
+            if runner.works_in(issue.repo)
             if runner.issue in (None, issue)
             if runner.plan is None or self._is_in_visible_plan(issue, runner.plan)
             if requested_profile in ("", runner.profile)

@@ -31,6 +31,14 @@ class Runner:
     passed_over: frozenset[IssueId] = frozenset()
     """The issues that it has not begun for minutes, although it was free and they had no obstacle."""
 
+    @property
+    def is_described(self) -> bool:
+        """Whether the runner has told this bot what it works on, and is not only known from an attempt."""
+        return self.declared_limits is not None
+
+    def works_in(self, repo: RepoId) -> bool:
+        return self.repos is None or repo in self.repos
+
 
 @dataclass(frozen=True, slots=True)
 class LiveFacts:
