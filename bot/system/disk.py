@@ -39,7 +39,7 @@ class DiskSpace:
         return self.free_bytes < DISK_FULL_BYTES
 
     def describe(self) -> str:
-        """Return a phrase such as "320 MB free for /home/noor/ecos"."""
+        """Return a phrase such as "320 MB free for ~/ecos"."""
         return f"{self.free_bytes // BYTES_PER_MB:,} MB free for {self.folder}"
 
 
