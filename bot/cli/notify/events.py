@@ -9,6 +9,8 @@ from bot.features.awareness.signal import AwarenessRuleId
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.repairs import is_agent_pull
@@ -18,6 +20,7 @@ from bot.vocabulary import Instant, IssueId, RepoId
 TURNED_ON = "turned-on"
 PLAN_FINISHED = "plan-finished"
 PLAN_UNFINISHED = "plan-unfinished"
+NO_CHANGE = "no-change"
 MERGED = "merged"
 MERGE_STOPPED = "merge-stopped"
 _QUESTIONS = (AwarenessRuleId.QUESTION, AwarenessRuleId.NOT_PLANNED)
@@ -55,6 +58,11 @@ def list_events(needs: Iterable[Entry], audience: Audience) -> list[Event]:
 def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
     if entry.rule is Wait.REVIEW:
         return _convert_review(entry, work.state)
+    question = find_unconfirmed_no_change(entry.item, work.state) if entry.item else None
+    if entry.rule in _QUESTIONS and question and question.unchanged_in:
+        if _is_review_coming(question.unchanged_in, work):
+            return None  # The user confirms it there.
+        return Event(NO_CHANGE, frozenset({entry.key}), entry.item, entry.since, is_fault=True)
     if _was_ordered_by_person(entry, work.state):
         return None
     return Event(
@@ -64,6 +72,16 @@ def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
         since=entry.since,
         is_fault=entry.rule not in _QUESTIONS,
         is_being_retried=_is_being_retried(entry, work),
+    )
+
+
+def _is_review_coming(plan: IssueId, work: OpenWork) -> bool:
+    """Return whether the joint run of ``plan`` has an open pull request, or an agent at work."""
+    running = {item for item, run in AGENT_RUNS.of(work.state).items() if run.is_running}
+    return any(
+        item in running or (member.pull is not None and work.audience.is_open(member.pull))
+        for item, member in JOINT_RUN_MEMBERS.of(work.state).items()
+        if member.plan == plan
     )
 
 

@@ -81,6 +81,27 @@ def test_plan_whose_runner_is_gone_is_not_called_finished():
     assert "A part of the plan" in review
 
 
+@pytest.mark.parametrize(
+    ("has_more_work", "words"), [(True, "plan is ready"), (False, "needs no change")]
+)
+def test_issue_that_needs_no_change_gives_a_message_only_if_no_review_follows(has_more_work, words):
+    harness = JointHarness()
+    if has_more_work:
+        harness.add(WEB, harness.issue)
+    job = harness.job()
+    phone = Phone(harness)
+    harness.call(PROFILE, Ask(job.item, "Already done: it rounds.", job.token))
+    harness.end(job, AgentAttemptEnding.ASKED)
+    harness.settle()
+    assert phone.read() == []
+
+    if has_more_work:
+        harness.join(harness.job())
+
+    (message,) = phone.read(after=LASTING_AFTER)
+    assert words in message
+
+
 def test_own_pause_and_a_persons_pull_request_give_no_message():
     harness = RunHarness()
     phone = Phone(harness)
