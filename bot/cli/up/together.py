@@ -60,7 +60,7 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
                 raise
         in_browser = False
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            should_start = runner.run(wait_for_room(settings.data_dir))
+            should_start = runner.run(wait_for_room(settings, environment))
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
 
 

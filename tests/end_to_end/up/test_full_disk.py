@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.end_to_end.up.laptop import AGENT
+from tests.systems.inbox_harness import open_inbox
 
 pytestmark = pytest.mark.anyio
 
@@ -26,6 +27,12 @@ def small_laptop(laptop):
     return laptop
 
 
+@pytest.fixture
+def inbox():
+    with open_inbox() as opened:
+        yield opened
+
+
 def fill_disk(folder):
     """Take all the room that ``folder`` has with one file, and return that file."""
     filler = folder / "filler"
@@ -39,16 +46,19 @@ def fill_disk(folder):
 
 
 @pytest.mark.long
-async def test_ecos_up_pauses_on_a_full_disk_and_then_finishes_the_attempt(small_laptop):
+async def test_ecos_up_pauses_on_a_full_disk_and_then_finishes_the_attempt(small_laptop, inbox):
     laptop = small_laptop
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.scripts.hold_agents(is_held=True)
 
-    async with laptop.up("--yes", "--agent", AGENT) as up:
+    async with laptop.up(
+        "--yes", "--agent", AGENT, "--notify", ECOS_NOTIFY_URL=inbox.address
+    ) as up:
         await up.until(lambda: laptop.scripts.starts("noor/core#1"))
         filler = fill_disk(Path(f"/proc/{up.process.pid}/root{laptop.folder}/home"))
         laptop.open_labelled("app", "Draw a chart")
         await up.says("ecos pauses, since the disk")
+        await up.until(lambda: "Too little disk space" in str(inbox.messages))
         laptop.scripts.hold_agents(is_held=False)
         filler.unlink()
         await up.says("opened noor/app#")
