@@ -70,7 +70,7 @@ def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
         return False
     if find_merge_request(pull, work.state):
         return True
-    return find_pull_cause(pull, work.model) is TurnCause.REVIEW
+    return find_pull_cause(pull, work.model) in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING)
 
 
 def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[IssueId]:
@@ -98,7 +98,8 @@ def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[Iss
 
 
 def _will_add_commit(turn: Turn) -> bool:
-    if turn.cause is TurnCause.MERGING:  # That merge may wait for the review of the others.
+    # A merge may wait for the review of the others, and a review need not wait for checks.
+    if turn.cause in (TurnCause.MERGING, TurnCause.CHECKS_PENDING):
         return False
     return turn.can_go_on or turn.cause is TurnCause.QUESTION
 

@@ -26,7 +26,10 @@ class TurnCause(StrEnum):
     SLOTS_PER_REPOSITORY = "slots_per_repository"
     LATER_TESTS = "later-tests"
     """Only the tests must run again, and more commits are about to come."""
+    CHECKS_PENDING = "checks-pending"
+    """An agent's new commit lacks results of CI. A failure would give it back to an agent."""
     CI = "ci"
+    """A check did not start, or failed for a reason outside the pull request, and must run again."""
     CATCHING_UP = "catching-up"
     """ecos has just started, or has yet to see the effect of something that just happened."""
     RESERVED = "reserved"
@@ -92,6 +95,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.QUEUED: Mover.RUNNER,
     TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
     TurnCause.LATER_TESTS: Mover.RUNNER,
+    TurnCause.CHECKS_PENDING: Mover.CI,
     TurnCause.CI: Mover.CI,
     TurnCause.CATCHING_UP: Mover.TIME,
     TurnCause.RESERVED: Mover.TIME,
@@ -125,5 +129,6 @@ class Turn:
     def can_go_on(self) -> bool:
         """Whether the item can make progress before a person acts or other work ends."""
         # The usual cause of PASSED_OVER is a lost network, and the runner keeps trying.
-        is_retried = self.cause is TurnCause.PASSED_OVER
-        return is_retried or self.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)
+        if self.cause in (TurnCause.PASSED_OVER, TurnCause.CHECKS_PENDING):
+            return True
+        return self.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)

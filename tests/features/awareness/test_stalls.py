@@ -11,6 +11,7 @@ from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.known_runners import MAX_TIME_PASSED_OVER
 from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turns.pulls import MAX_WAIT_FOR_CHECKS
 from bot.features.runs.turns.texts import render_turn
 from bot.frozen import replace
 from bot.lab.sandbox import acts
@@ -21,7 +22,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.requests_harness import LABEL, STRICT
-from tests.features.runs.run_harness import CHORE, PROFILE, RunHarness
+from tests.features.runs.run_harness import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
 
 OUTSIDER = "rita"
 
@@ -136,4 +137,21 @@ def test_finished_joint_run_is_one_need_with_the_link_to_its_review_page():
     assert "<title>(1) Home" in home
     assert home.count(f'href="{page}">Review the plan') == 1
     assert anna.json("/")["reviews"]["total"] == 2
+    assert not harness.listing().can_go_on
+
+
+@pytest.mark.parametrize("has_result", [True, False])
+def test_work_can_go_on_until_the_checks_of_a_new_commit_pass_or_are_overdue(has_result):
+    harness = RunHarness()
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success"))
+    harness.deliver(harness.job())
+    assert find_turn(harness, harness.issue).mover == "ci"
+    assert harness.listing().can_go_on, "a failed check would need an agent"
+
+    if has_result:
+        harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", NUMBER))
+        harness.settle()
+    else:
+        harness.wait(MAX_WAIT_FOR_CHECKS)
+
     assert not harness.listing().can_go_on

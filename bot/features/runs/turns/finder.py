@@ -5,6 +5,7 @@ from functools import cache, cached_property, partial
 from bot.features.claims.repairs.rules import may_take_repair
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.runs.joint_lookup import JointRunLookup
+from bot.features.runs.limits import list_running_bookings
 from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.runs.turns.asked_work import find_asked_work
 from bot.features.runs.turns.live_facts import LiveFacts, Runner
@@ -257,6 +258,8 @@ def _is_agent_at_work(claim: Claim) -> bool:
 
 def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
     """Return whether a run or a merge can make progress without a person."""
+    if any(work.sees(booking.item.repo) for booking in list_running_bookings(work.state)):
+        return True
     pulls_to_merge = (
         pull for pull in list_pulls_awaiting_merge(work.state) if work.sees(pull.repo)
     )

@@ -1,7 +1,15 @@
 """Says whose turn it is at an open pull request."""
 
 from bot.features.runs.turn import TurnCause
-from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.record.snapshots import RunKind
+from bot.state.feature_tables.ci_runs import (
+    CI_RUNS,
+    CheckFailureCause,
+    blame_failure,
+    list_failed_head_runs,
+    list_head_runs,
+    make_repository_item_id,
+)
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import (
@@ -12,9 +20,12 @@ from bot.state.feature_tables.repairs import (
     list_repair_causes,
 )
 from bot.state.model import State
-from bot.vocabulary import IssueId
+from bot.vocabulary import Duration, Instant, IssueId
 from bot.work.reasons import Status
 from bot.work.status import WorkModel
+
+MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
+"""A check that has not ended this long after a commit is assumed not to run for it."""
 
 
 def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
@@ -42,7 +53,20 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
     if has_change_request or work.get_status(pull) is Status.ON_HOLD:
         return TurnCause.UNFINISHED_PULL
-    return TurnCause.REVIEW
+    is_pending = is_agent_pull(pull, state) and _may_checks_be_running(pull, state, work.now)
+    return TurnCause.CHECKS_PENDING if is_pending else TurnCause.REVIEW
+
+
+def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
+    """Return whether the recent head of ``pull`` lacks a check that its repository has had.
+
+    The state has only the checks that have ended.
+    """
+    if now - state.headed.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
+        return False
+    earlier_runs = CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ())
+    expected = {run.workflow for run in earlier_runs if run.kind is not RunKind.GATE}
+    return not expected.issubset(run.workflow for run in list_head_runs(pull, state))
 
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
