@@ -80,6 +80,7 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
 from bot.record import codec
 from bot.record.payload import Payload
+from bot.record.plain import to_plain
 from bot.replica import DEDUPLICATED_KINDS, App, LeaderDuty, Replica
 from bot.state.model import State
 from bot.system.checked_clock import TOLERANCE_MS, CheckedClock
@@ -542,7 +543,7 @@ class Bot:
             "signatures": asdict(self.meters.signatures),
             "messaging": self.messaging.build_status_report(),
         }
-        sections["turns"] = codec.to_json_data(self.runs.collect_live_facts())
+        sections["turns"] = to_plain(self.runs.collect_live_facts())
         sections["background"] = self.supervisor.build_report()
         if self.clock is not None:
             sections["clock"] = self.clock.build_report()

@@ -210,16 +210,6 @@ def decode_document(shape: type[DocumentT], data: bytes | msgspec.Raw) -> Docume
         raise BrokenInvariant(f"these bytes are no {shape.__name__}: {error}") from error
 
 
-def to_json_data(record: object) -> Any:
-    """Convert a record that is never stored to the types that JSON has. Its mappings may have numbers as keys."""
-    return msgspec.to_builtins(record, str_keys=True)
-
-
-def from_json_data(shape: type[DocumentT], data: object) -> DocumentT:
-    """Convert the result of :func:`to_json_data` back to a record of the type ``shape``."""
-    return msgspec.convert(data, shape, str_keys=True)
-
-
 def _decode_versioned(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
     """Decode ``data`` as a record of ``kind``, after converting it if it has an older ``version``."""
     decode_kind = _get_decoder(kind)

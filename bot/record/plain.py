@@ -15,6 +15,6 @@ def to_plain(value: Any) -> Any:
 def from_plain(shape: type[ValueT], value: Any) -> ValueT:
     """Convert JSON's built-in types to a value of type ``shape``. Raises ValueError, which says what does not fit."""
     try:
-        return msgspec.convert(value, shape)
+        return msgspec.convert(value, shape, str_keys=True)
     except msgspec.MsgspecError as error:
         raise ValueError(str(error)) from None

@@ -9,7 +9,7 @@ from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
-from bot.record import codec
+from bot.record.plain import from_plain
 from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State
 
@@ -36,7 +36,7 @@ def read_live_facts(report: Mapping[str, Any] | None) -> LiveFacts:
     """Return what the bot's ``report`` says about runners. A stopped or older bot says nothing."""
     if not report or "turns" not in report:
         return NO_LIVE_FACTS
-    return codec.from_json_data(LiveFacts, report["turns"])
+    return from_plain(LiveFacts, report["turns"])
 
 
 def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:

@@ -15,8 +15,8 @@ from bot.features.runs.turns.pulls import MAX_WAIT_FOR_CHECKS
 from bot.features.runs.turns.texts import render_turn
 from bot.frozen import replace
 from bot.lab.sandbox import acts
-from bot.record import codec
 from bot.record.clients import AgentAttemptEnding
+from bot.record.plain import to_plain
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
@@ -74,7 +74,7 @@ def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_a
 
     harness.connect_runner()
     live = harness.collect_live_facts()
-    report = {"turns": json.loads(json.dumps(codec.to_json_data(live)))}
+    report = {"turns": json.loads(json.dumps(to_plain(live)))}
     assert read_live_facts(report) == live
     (row,) = list_turn_rows(LedgerView(harness.history, harness.state), report, harness.id(issue))
     page = Visitor(harness, "anna").json(f"/issues/gerivdb/{issue.replace('#', '/')}")
