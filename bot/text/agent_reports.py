@@ -54,12 +54,14 @@ def read_agent_report(text: str) -> AgentReport:
 
 
 def find_no_change_report(summary: str) -> str:
-    """Return ``summary`` from the line that says that no change is needed, or nothing if it has none."""
-    lines = [line for line in summary.splitlines() if line.strip()]
+    """Return ``summary`` without its headings if it begins by saying that no change is needed, or else nothing."""
+    lines = [line for line in read_agent_report(summary).summary.splitlines() if line.strip()]
     for number in range(len(lines)):
         # The reason may be on the next line.
         if says_no_change_is_needed("\n".join(lines[number : number + 2])):
             return "\n".join(lines[number:])
+        if not lines[number].startswith("#"):
+            break  # Further down, the mark may be about only a part of the work.
     return ""
 
 

@@ -26,10 +26,19 @@ def test_text_without_a_decision_stays_as_it_is(text):
 
 
 @pytest.mark.parametrize("report", ["Already done: see a.py", "**Déjà fait :**\nvoir a.py"])
-def test_report_of_no_change_is_found_after_an_introduction(report):
-    assert find_no_change_report(f"I looked.\n\n{report}") == report
+def test_report_of_no_change_is_found_after_a_heading(report):
+    assert find_no_change_report(f"# Summary\n\n{report}") == report
 
 
-@pytest.mark.parametrize("text", ["", "502 Bad Gateway", "Already done:", "Not already done: a.py"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "",
+        "502 Bad Gateway",
+        "Already done:",
+        "Not already done: a.py",
+        "I could not do it.\n\nAlready done: the schema.",
+    ],
+)
 def test_silence_or_an_error_is_no_report_of_no_change(text):
     assert not find_no_change_report(text)

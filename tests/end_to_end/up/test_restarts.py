@@ -65,7 +65,6 @@ async def test_dashboard_whose_port_is_taken_moves_and_ends_its_sign_ins(laptop)
             assert (await open_page(address, cookies)).status_code == 401
 
 
-@pytest.mark.long
 async def test_secret_that_others_could_read_signs_nobody_in(laptop):
     async with laptop.up("--yes") as up:
         _, cookies = await sign_in(up)

@@ -189,3 +189,10 @@ def test_waiver_frees_two_pull_requests_that_a_late_commit_makes_wait_for_each_o
     harness.says("anna", first_pull, "/ecos waive")
 
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
+
+
+def test_already_done_after_an_attempt_that_left_work_is_an_ordinary_question():
+    harness = JointHarness()
+    harness.end(harness.job(), AgentAttemptEnding.TESTS_FAILED)
+    ask_in_next_job(harness)
+    assert find_unconfirmed_no_change(harness.id(harness.issue), harness.state) is None

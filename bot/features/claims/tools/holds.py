@@ -19,9 +19,11 @@ from bot.features.claims.tools.arguments import QuestionEntry
 from bot.features.claims.tools.calls import resolve_claim_token
 from bot.features.claims.tools.disclosure import reject_hidden_repository_names
 from bot.messaging.events.formats import format_timestamp
+from bot.record.clients import AgentAttemptEnding
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Text
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
@@ -39,6 +41,17 @@ _MENTION = re.compile(r"(?<![\w@/`])@([A-Za-z0-9][\w-]{0,38})(?![\w/-])", re.ASC
 
 RefusalResponder = Callable[[Caller, WorkCalled, WorkRefused, bool], Awaitable[Outcome]]
 """A function that builds the answer to a refused call. Its last argument says whether the call had a note."""
+_ENDINGS_WITHOUT_WORK = {
+    AgentAttemptEnding.NO_CHANGE,
+    AgentAttemptEnding.ASKED,
+    AgentAttemptEnding.PULL_REQUEST,
+    AgentAttemptEnding.AGENT_FAILED,
+    AgentAttemptEnding.SIGN_IN,
+    AgentAttemptEnding.NO_PROGRAM,
+    AgentAttemptEnding.CLONE_FAILED,
+    AgentAttemptEnding.SETUP_FAILED,
+}
+"""The endings of an attempt that do not suggest unpublished work in its workspace."""
 
 
 class HoldTools:
@@ -203,7 +216,9 @@ def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> Iss
     member = JOINT_RUN_MEMBERS.of(caller.state).get(item)
     if member is None or member.pull or not says_no_change_is_needed(question):
         return None
-    return member.plan
+    # An agent also calls an issue done if it finds the unpublished work of an earlier attempt.
+    endings = {attempt.ending for attempt in AGENT_RUNS.of(caller.state)[item].attempts[:-1]}
+    return member.plan if endings <= _ENDINGS_WITHOUT_WORK else None
 
 
 def _check_question(caller: Caller, item: IssueId, text: str) -> None:
