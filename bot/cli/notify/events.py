@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from bot.features.awareness.needs import Entry, Wait
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId
+from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.pulls import find_pull_cause
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
@@ -16,6 +18,7 @@ from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, RepoId
+from bot.work.stops import has_own_stop
 
 TURNED_ON = "turned-on"
 PLAN_FINISHED = "plan-finished"
@@ -56,7 +59,10 @@ def list_events(needs: Iterable[Entry], audience: Audience) -> list[Event]:
 
 
 def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
-    if entry.rule is Wait.REVIEW:
+    if entry.rule is Wait.REVIEW and entry.item:
+        causes = (find_pull_cause(pull, work.model) for pull in entry.pulls or (entry.item,))
+        if TurnCause.CHECKS_PENDING in causes or has_own_stop(entry.item, work.state):
+            return None  # A repair may follow, or the user has ended the work themselves.
         return _convert_review(entry, work.state)
     question = find_unconfirmed_no_change(entry.item, work.state) if entry.item else None
     if entry.rule in _QUESTIONS and question and question.unchanged_in:

@@ -179,7 +179,7 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
             item=item,
             since=since,
             pulls=tuple(own_pulls),
-            unfinished_count=count_unfinished_issues(item, finder),
+            unfinished_count=count_unfinished_issues(item, finder.work),
             review_url=live.dashboard_url + page if live.dashboard_url else "",
         )
 

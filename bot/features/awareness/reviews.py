@@ -6,19 +6,24 @@ from functools import cache, partial
 from itertools import chain
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turn import Mover, Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    find_joined_pull,
+    list_pull_members,
+)
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     is_agent_pull,
 )
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress, find_contained_work
-from bot.work.status import WorkModel
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 MAX_PULLS_IN_MERGE_ORDER = 50
 """The maximum number of pull requests that are sorted into merge order, which is slow.
@@ -98,10 +103,9 @@ def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[Iss
 
 
 def _will_add_commit(turn: Turn) -> bool:
-    # A merge may wait for the review of the others, and a review need not wait for checks.
-    if turn.cause in (TurnCause.MERGING, TurnCause.CHECKS_PENDING):
+    if turn.cause is TurnCause.MERGING:  # That merge may wait for the review of the others.
         return False
-    return turn.can_go_on or turn.cause is TurnCause.QUESTION
+    return turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME) or turn.cause is TurnCause.QUESTION
 
 
 def _find_joint_plan(pull: IssueId, work: WorkModel) -> IssueId | None:
@@ -122,7 +126,7 @@ def group_by_reviewed_item(
     Such a plan runs together, or has nothing left but the review of agents' pull requests.
     """
     work = finder.work
-    count_unfinished = cache(partial(count_unfinished_issues, finder=finder))
+    count_unfinished = cache(partial(count_unfinished_issues, work=work))
     groups = defaultdict[IssueId, list[IssueId]](list)
     for pull in pulls:
         plan = _find_joint_plan(pull, work)
@@ -141,15 +145,15 @@ def group_by_reviewed_item(
     return groups
 
 
-def count_unfinished_issues(plan: IssueId, finder: TurnFinder) -> int:
+def count_unfinished_issues(plan: IssueId, work: WorkModel) -> int:
     """Count the open issues of ``plan`` that have neither a pull request nor an agent's word that they need none."""
-    work = finder.work
-    turns = (
-        finder.find_turn(item)
-        for item in find_contained_work(plan, work)
-        if work.is_open(item) and not compute_progress(item, work).items
-    )
+    state = work.state
     return sum(
-        turn.pull is None and not find_unconfirmed_no_change(turn.item, work.state)
-        for turn in turns
+        not (
+            find_closing_pull(item, state)
+            or find_joined_pull(item, state)
+            or find_unconfirmed_no_change(item, state)
+        )
+        for item in find_contained_work(plan, work)
+        if is_open_issue_in_served_repo(item, state) and not compute_progress(item, work).items
     )

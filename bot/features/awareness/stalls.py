@@ -6,6 +6,7 @@ from collections.abc import Collection, Hashable
 from bot.features.awareness.open_work import OpenWork
 from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.vocabulary import IssueId
 
 _CAUSES_WITH_OWN_ENTRY = frozenset(
@@ -21,6 +22,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
         TurnCause.REVIEW,
         TurnCause.UNREPAIRED,
         TurnCause.PIN,
+        TurnCause.LASTING_FAULT,
         TurnCause.PROPOSAL,
         TurnCause.MERGE_STOPPED,
     }
@@ -53,9 +55,25 @@ def group_stalls(
     items = finder.asked_work if within is None else finder.asked_work.intersection(within)
     groups = defaultdict[tuple[Hashable, ...], list[Turn]](list)
     for turn in map(finder.find_turn, sorted(items)):
-        if turn.mover is Mover.PERSON and not _has_other_entry(turn, work, paused_profiles):
+        if turn.mover is not Mover.PERSON or _is_kept_from_agents(turn, work):
+            continue
+        if not _has_other_entry(turn, work, paused_profiles):
             groups[turn.cause, _find_common_subject(turn, work)].append(turn)
     return groups
+
+
+def _is_kept_from_agents(turn: Turn, work: OpenWork) -> bool:
+    """Return whether a person works on an issue that was never meant for agents, and that blocks nothing."""
+    return (
+        turn.cause is TurnCause.ASSIGNED
+        and lacks_required_label(turn.item, work.state)
+        and turn.item not in RUN_REQUESTS.of(work.state)
+        and not any(
+            map(
+                work.model.list_items_blocked_by, (turn.item, *work.model.find_ancestors(turn.item))
+            )
+        )
+    )
 
 
 def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str]) -> bool:

@@ -52,6 +52,8 @@ class TurnCause(StrEnum):
     DAILY_DOLLARS = "daily_dollars"
     OPEN_PULL_REQUESTS = "open_pull_requests"
     BASE = "base"
+    LASTING_FAULT = "lasting-fault"
+    """The runner or its agent has had a fault at each try for a whole night."""
     OLD_RUNNER = "joint"
     """The issue belongs to a joint run, which the runner is too old to understand."""
     PASSED_OVER = "passed-over"
@@ -85,7 +87,7 @@ class TurnCause(StrEnum):
     """The work is merged, but the issue is still open."""
     PROPOSAL = "proposal"
     UNSPLIT = "unsplit"
-    """All that is left of the plan are tasks without an issue."""
+    """The plan has tasks without an issue, and they block other work or are all that is left."""
     HELD = "held"
     """The item's status has some other reason that no agent can remove."""
 
@@ -120,6 +122,8 @@ class Turn:
     """The pull request that the move is about."""
     profile: str = ""
     """The agent that works on the item, or would do so."""
+    is_retried: bool = False
+    """Whether a runner tries again within the night, even if the person does nothing."""
 
     @property
     def mover(self) -> Mover:
@@ -128,7 +132,6 @@ class Turn:
     @property
     def can_go_on(self) -> bool:
         """Whether the item can make progress before a person acts or other work ends."""
-        # The usual cause of PASSED_OVER is a lost network, and the runner keeps trying.
-        if self.cause in (TurnCause.PASSED_OVER, TurnCause.CHECKS_PENDING):
+        if self.is_retried or self.cause is TurnCause.CHECKS_PENDING:
             return True
         return self.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)

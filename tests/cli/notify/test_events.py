@@ -140,3 +140,29 @@ def test_cancelled_merge_gives_no_message():
     desk.ask(RequestMerge(desk.plan, cancel=True))
 
     assert phone.read(after=LASTING_AFTER) == []
+
+
+def test_finished_plan_gives_its_message_only_after_the_checks():
+    harness = JointHarness()
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success"))
+    phone = Phone(harness)
+    pull = harness.join(harness.job())
+    harness.settle()
+    assert phone.read() == []
+
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", harness.id(pull).number))
+    harness.settle()
+
+    (message,) = phone.read()
+    assert "The plan is ready for your review." in message
+
+
+def test_own_stop_of_a_half_finished_plan_gives_no_message():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    phone = Phone(harness)
+    harness.join(harness.job())
+
+    harness.type("stop", harness.plan)
+
+    assert phone.read() + phone.read(after=LASTING_AFTER) == []

@@ -6,11 +6,12 @@ from random import Random
 from bot.features.awareness.needs import describe_entry
 from bot.features.claims.tools.arguments import Ask
 from bot.features.runs import arguments as runs
+from bot.features.runs.turns.asked_work import find_asked_work
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.vocabulary import Language
-from tests.features.awareness.needs_harness import read_needs, view
+from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.runs.requests_harness import LABEL, STRICT
@@ -153,6 +154,16 @@ class Night(JointHarness):
     def join(self, job):
         self.commits += 20  # Its pull request's number must be above those of the issues that were opened since.
         return super().join(job)
+
+    def is_held_by_limit_or_base(self):
+        """Return whether ecos only tries again in some hours. The person does not wait for that."""
+        causes = {
+            find_turn(self, issue).cause
+            for issue in map(
+                self.name, find_asked_work(view(self).work, self.collect_live_facts().runners)
+            )
+        }
+        return not causes.isdisjoint({"base", "daily_attempts"})
 
     def read_brief(self):
         """Return what needs the person, after checking that each entry has its words in both languages."""

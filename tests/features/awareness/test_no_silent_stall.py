@@ -27,7 +27,7 @@ def test_plan_finishes_if_the_person_does_only_what_the_brief_says(seed):
         was_expected = night.listing().can_go_on
         if night.run_one_attempt():
             assert was_expected, "an agent started although ecos said that nothing can go on"
-        elif night.listing().can_go_on:
+        elif night.listing().can_go_on and not night.is_held_by_limit_or_base():
             night.wait(10 * MINUTE)
         else:
             entries = night.read_brief()

@@ -9,6 +9,7 @@ from bot.cli.client.service import read_live_facts
 from bot.cli.plans.turns import list_turn_rows
 from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.runs import arguments as runs
+from bot.features.runs.fault_backoff import MAX_BACKOFF
 from bot.features.runs.service.known_runners import MAX_TIME_PASSED_OVER
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.pulls import MAX_WAIT_FOR_CHECKS
@@ -17,7 +18,7 @@ from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
-from bot.vocabulary import Language
+from bot.vocabulary import DAY, HOUR, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.runs.joint_harness import API, WEB, JointHarness
@@ -155,3 +156,51 @@ def test_work_can_go_on_until_the_checks_of_a_new_commit_pass_or_are_overdue(has
         harness.wait(MAX_WAIT_FOR_CHECKS)
 
     assert not harness.listing().can_go_on
+
+
+@pytest.mark.parametrize("fault", [AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.SIGN_IN])
+def test_work_can_go_on_after_a_fault_until_it_has_lasted_for_a_night(fault):
+    harness = RunHarness()
+    answers = []
+    for _ in range(30):
+        harness.end(harness.job(), fault)
+        answers.append(harness.listing().can_go_on)
+        harness.wait(MAX_BACKOFF)
+    assert (answers[0], answers[16], answers[-1]) == (True, True, False)
+
+
+@pytest.mark.parametrize(("hours_to_midnight", "can_go_on"), [(2, True), (20, False)])
+def test_work_at_a_daily_limit_can_go_on_only_if_midnight_is_near(hours_to_midnight, can_go_on):
+    harness = RunHarness()
+    harness.wait((-harness.now - hours_to_midnight * HOUR) % DAY)
+    harness.limit(daily_attempts=1)
+    harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE)
+    assert harness.listing().can_go_on is can_go_on
+
+
+def test_task_without_an_issue_is_named_while_its_sub_plan_blocks_other_work():
+    harness = JointHarness()
+    sub_plan = harness.part(body="- [ ] Write the importer")
+    harness.open("anna", API, "A detail", f"Part of gerivdb/{sub_plan}")
+    harness.add(WEB, sub_plan)
+    harness.settle()
+    harness.connect_runner()
+    assert list_causes(harness) == [TurnCause.UNSPLIT]
+
+
+def test_stopped_plan_counts_its_joined_issues_as_done():
+    harness = JointHarness()
+    harness.join(harness.job())
+    harness.type("stop", harness.plan)
+    assert [entry.unfinished_count for entry in read_needs(harness) if entry.pulls] == [0]
+
+
+def test_issue_that_a_person_kept_for_themselves_is_a_stall_only_if_it_blocks_other_work():
+    harness = RunHarness(2, policy=STRICT)
+    for_agents, kept = harness.issues
+    harness.does(acts.AddLabel, "anna", for_agents, LABEL)
+    harness.does(acts.Assign, "anna", kept, "anna")
+    assert TurnCause.ASSIGNED not in list_causes(harness)
+
+    harness.says("anna", for_agents, f"Depends on gerivdb/{kept}")
+    assert list_causes(harness) == [TurnCause.ASSIGNED]

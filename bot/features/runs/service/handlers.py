@@ -36,8 +36,8 @@ from bot.features.runs.service.units import (
     convert_dollars_to_cost,
     convert_limits_to_settings,
 )
-from bot.features.runs.turns.finder import can_work_go_on
 from bot.features.runs.turns.live_facts import LiveFacts
+from bot.features.runs.turns.progress import ProgressCache
 from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
@@ -89,6 +89,7 @@ class RunService:
         self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
         self._screening = tools.backlog.screening
+        self._progress = ProgressCache()
         self._started_at = calls.ports.now()
         self.dashboard_url = ""
         """The address of this bot's dashboard, once it has one."""
@@ -193,7 +194,9 @@ class RunService:
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
     async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
-        can_go_on = can_work_go_on(caller.build_work_model(), self.collect_live_facts())
+        can_go_on = self._progress.can_work_go_on(
+            caller.build_work_model(), self.collect_live_facts()
+        )
         return listing.build_listing(caller, params, self._starter.known_runners, can_go_on)
 
     async def list_sibling_repositories(
