@@ -7,7 +7,6 @@ import pytest
 
 from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
-from tests.choice import mark_long_except
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.end_to_end.process import (
     load_state_from_ledger,
@@ -51,7 +50,7 @@ def replies(life: LiveSandbox) -> list[str]:
     return [body for body in life.comments() if "<!-- ecos:reply" in body]
 
 
-@pytest.mark.parametrize("step", mark_long_except(STEPS, "written"))
+@pytest.mark.parametrize("step", STEPS)
 async def test_reply_is_posted_exactly_once_after_sigkill_at_any_step(
     step: str, tmp_path: Path, observer: Observer | None
 ) -> None:

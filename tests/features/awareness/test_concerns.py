@@ -15,6 +15,7 @@ from bot.state.cycles import find_strongly_connected_components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.status import build_work_for_readers
+from tests.choice import mark_long_except
 from tests.features.awareness.team import PLAN, Team
 
 
@@ -139,7 +140,18 @@ def hold_up(team, item, obstacle):
 
 @pytest.mark.parametrize(
     "obstacle",
-    ["assignee", "claim", "on hold", "blocked", "pull request", "dependency", "parent's blocker"],
+    mark_long_except(
+        [
+            "assignee",
+            "claim",
+            "on hold",
+            "blocked",
+            "pull request",
+            "dependency",
+            "parent's blocker",
+        ],
+        "claim",
+    ),
 )
 def test_issue_counts_as_waiting_only_since_its_last_obstacle_ended(obstacle):
     team = Team()

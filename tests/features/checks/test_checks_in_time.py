@@ -18,6 +18,7 @@ from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import HOUR, IssueRef, RepoName
+from tests.choice import mark_long_except
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
@@ -127,9 +128,7 @@ def is_done(issue: Issue | None) -> bool:
     return issue.merged_at is not None if issue.branch else not issue.open
 
 
-@pytest.mark.parametrize(
-    "seed", [1, 2, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 60))]
-)
+@pytest.mark.parametrize("seed", mark_long_except(range(1, 60), 1))
 def test_dependency_check_is_correct_two_seconds_after_any_random_change(seed: int) -> None:
     team = Team(seed)
     for nth in range(40):
@@ -238,6 +237,7 @@ def test_failed_check_write_is_retried_when_github_cannot_list_the_commit_yet() 
     assert find_wrong_checks(harness.world, {}) == {}
 
 
+@pytest.mark.long
 def test_dependency_checks_are_correct_two_seconds_after_each_act_of_the_demo_release() -> None:
     story = parse_story(STORY.read_text("utf-8"), STORY.name)
     begin = next(nth for nth, act in enumerate(story.acts) if act.verb == "require")

@@ -109,6 +109,7 @@ def test_a_failure_in_the_same_poll_as_its_push_is_found(fork):
     assert list_failures(harness.catch_up(), number) == {"build"}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("plan", [NO_FAULTS, FINE_GRAINED], ids=["classic", "fine-grained"])
 def test_polling_finds_an_old_workflow_run_that_was_rerun_while_the_machine_slept(plan):
     harness = PollingHarness("anna", plan)

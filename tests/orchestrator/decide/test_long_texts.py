@@ -23,6 +23,7 @@ def many(count: int) -> str:
     return " ".join(f"FLUENCE#{FIRST + nth}" for nth in range(count))
 
 
+@pytest.mark.long
 def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported() -> None:
     harness = crowded(400)
     harness.say("anna", "WAZAA#29", many(400))
@@ -60,6 +61,7 @@ def test_command_beyond_text_length_limit_gets_a_notice_and_is_not_run(log: str)
     assert harness.links() == set()
 
 
+@pytest.mark.long
 def test_editing_overlong_comment_without_adding_a_command_gets_no_second_reply() -> None:
     harness = ReplicaHarness()
     said = harness.say("tom", "WAZAA#29", f"{LOG}\n\n/ecos link FLUENCE#20")

@@ -25,7 +25,7 @@ from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
 
-@pytest.mark.parametrize("seed", range(200 if LONG else 4), ids=lambda seed: f"seed-{seed}")
+@pytest.mark.parametrize("seed", range(200 if LONG else 1), ids=lambda seed: f"seed-{seed}")
 def test_links_and_github_relations_match_last_text_after_rapid_edits(seed: int) -> None:
     dice = Random(seed)
     faults = Chaos(seed, scenes=1).faults

@@ -98,6 +98,7 @@ def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarn
     assert ("WAZAA#32", "uses", "WAZAA#31") not in harness.links(confirmed=False)
 
 
+@pytest.mark.long
 def test_rollup_is_rewritten_when_writes_are_not_deferred_during_import(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -175,6 +175,7 @@ def test_missed_marker_for_already_received_webhook_is_cleared_without_second_re
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
+@pytest.mark.long
 def test_many_lost_webhooks_are_found_across_pages_and_fetched_without_redelivery() -> None:
     harness = start_idle_harness()
     causes = [
@@ -334,6 +335,7 @@ def test_lost_webhook_is_recovered_despite_502s_from_deliveries_api() -> None:
     assert [type(payload) for payload in harness.payloads()].count(Received) > 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("host", "fetched"), [("github.com", 0), ("ghes.example", 1)])
 def test_lookback_for_lost_webhooks_matches_retention_of_github_host(
     host: str, fetched: int, monkeypatch: pytest.MonkeyPatch

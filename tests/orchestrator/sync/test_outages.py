@@ -131,6 +131,7 @@ def left(harness: ReplicaHarness) -> dict[str, object]:
     }
 
 
+@pytest.mark.long
 def test_result_after_downtime_and_lost_webhooks_equals_uninterrupted_run() -> None:
     assert told(0, length=3, days=2, rates=HALF) == told(0, length=3)
 

@@ -10,6 +10,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import texts_to_reread
 from bot.state.fold import repository_history
 from bot.vocabulary import IssueId, Permission, RepoName
+from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
@@ -248,6 +249,7 @@ def test_comment_reread_for_readded_repository_uses_authors_current_permission()
     assert harness.links() == {USES}
 
 
+@pytest.mark.long
 def test_crash_while_restoring_links_of_readded_repository_loses_no_link(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -284,7 +286,7 @@ def test_ecos_can_remove_github_dependency_it_created_after_issue_transfer() -> 
     assert not any(harness.world.store.relations.blockers.values())
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", mark_long_except(range(6), 0))
 def test_links_survive_issue_transfer_in_any_webhook_order(seed: int) -> None:
     harness = settled()
     harness.rewrite("anna", TARGET, "Part of WAZAA#29")

@@ -13,6 +13,7 @@ from bot.record.inbound import InstallationChanged
 from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.vocabulary import RepoId, RepoName, Visibility
+from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
 REPOSITORIES = "/installation/repositories"
@@ -158,7 +159,9 @@ def _covered(harness: ReplicaHarness) -> tuple[Repository, ...]:
     return store.covered(installation)
 
 
-@pytest.mark.parametrize("how", ["deleted", "not chosen any more", "its name is another's"])
+@pytest.mark.parametrize(
+    "how", mark_long_except(["deleted", "not chosen any more", "its name is another's"], "deleted")
+)
 def test_repository_removed_during_downtime_is_dropped_after_restart(how: str) -> None:
     harness = ReplicaHarness(store=town())
     harness.run_until_idle()
@@ -192,6 +195,7 @@ def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
         harness.world.store = store.with_repository(new)
 
 
+@pytest.mark.long
 def test_repository_skipped_by_pagination_is_dropped_when_direct_lookup_is_disabled(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

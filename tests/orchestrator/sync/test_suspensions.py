@@ -198,6 +198,7 @@ def test_work_pending_during_suspension_survives_crash_and_runs_once(owed: str, 
     assert (len(decided), len(harness.list_reply_texts(SHOP))) == (1, 1)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("waits", ["cause", "action"])
 def test_suspension_time_does_not_count_toward_outage_limit(waits: str) -> None:
     """GitHub stumbles once more right after the suspension, which began while it was being asked."""

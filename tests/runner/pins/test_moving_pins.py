@@ -315,6 +315,22 @@ async def test_upper_bound_waits_for_a_person_who_is_told_to_raise_it(tmp_path):
         assert "Raise the upper bound" in log.read_text()
 
 
+async def test_pin_command_that_writes_a_new_registry_into_a_lock_file_pushes_nothing(released):
+    plan = released
+    await plan.release()
+    package = {"version": "1.1.0", "resolved": "https://mirror.example/lib/-/lib-1.1.0.tgz"}
+    lock = plan.folder / "package-lock.json"
+    lock.write_text(
+        json.dumps({"lockfileVersion": 3, "packages": {"": {}, "node_modules/lib": package}})
+    )
+    plan.machine.configure(pin=(*VersionFileKit.pin, ("cp", str(lock), ".")))
+
+    await plan.run_once()
+
+    assert plan.list_app_subjects() == ["Show the half"]
+    assert "Add `--registry`" in plan.machine.parts.folder.get_issue_files(APP_PULL).log.read_text()
+
+
 async def test_pin_command_that_writes_a_workflow_or_a_secret_pushes_nothing(released):
     plan = released
     await plan.release()

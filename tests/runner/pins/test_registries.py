@@ -8,6 +8,7 @@ from tests.toolchains.kits.npm import NodeRegistry, NpmKit
 pytestmark = pytest.mark.anyio
 
 
+@pytest.mark.long
 async def test_move_through_a_mirror_is_not_pushed_and_the_advice_works(tmp_path):
     async with open_pinned_plan(tmp_path, NpmKit) as plan:
         kit = plan.kit
