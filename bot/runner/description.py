@@ -4,9 +4,10 @@ Only the last lines of a description state links. Text that an agent, the issue 
 disarmed, so that it triggers nothing on GitHub.
 """
 
+import json
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 
 from bot.errors import Outage
 from bot.features.runs.arguments import JointBranchTarget, RunnerJob
@@ -90,7 +91,8 @@ def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
 
 def render_report_marker(job: RunnerJob, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
-    return render_agent_mark(hash_text(f"{job.turn} {report}"))
+    # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
+    return render_agent_mark(hash_text(json.dumps([job.turn, *astuple(report)])))
 
 
 def render_update_comment(job: RunnerJob, report: Report) -> str:

@@ -167,7 +167,8 @@ async def test_attempts_succeed_although_each_request_after_their_push_fails_onc
 
 
 @pytest.mark.parametrize(
-    ("work", "last_kind"), list_moments(("second", EDIT_PULL), ("joint repair", GIT_PUSH))
+    ("work", "last_kind"),
+    list_moments(("second", EDIT_PULL), ("joint repair", GIT_PUSH), ("lone repair", COMMENT)),
 )
 async def test_work_is_completed_after_an_outage_that_outlasts_its_attempt(scene, work, last_kind):
     issue, expected = await scene.prepare(work)
