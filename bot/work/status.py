@@ -162,15 +162,26 @@ class WorkModel(DependencyGraph):
         """Return whether the open work of ``item``, and all that it needs, is on the branches of the joint
         run of ``plan``.
         """
-        if (item, plan) not in self._has_joined_cache:
-            self._has_joined_cache[item, plan] = all(
+        has_joined = self._has_joined_cache
+        if (item, plan) in has_joined:
+            return has_joined[item, plan]
+
+        def list_unchecked_needs(piece: IssueId) -> list[IssueId]:
+            needs = self._list_unmet_dependencies_and_open_child_work(piece)
+            return [need for need in needs if not has_joined.get((need, plan))]
+
+        checked = []
+        for needed in chain((item,), find_reachable(item, list_unchecked_needs)):
+            if not (
                 self._is_on_joint_branch(needed, plan)
                 or self._is_sub_plan_without_own_tasks(needed)
-                for needed in chain(
-                    (item,), find_reachable(item, self._list_unmet_dependencies_and_open_child_work)
-                )
-            )
-        return self._has_joined_cache[item, plan]
+            ):
+                has_joined[item, plan] = False
+                return False
+            checked.append((needed, plan))
+        # All that these need was checked too, so a long chain is walked only once.
+        has_joined.update(dict.fromkeys(checked, True))
+        return True
 
     def list_leaf_items(self, item: IssueId) -> list[IssueId]:
         """List ``item`` itself or, if it is a sub-plan, its open work at any depth that is not just a
