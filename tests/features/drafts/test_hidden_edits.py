@@ -80,16 +80,20 @@ def test_proposal_edited_to_contain_invisible_content_cannot_be_approved(words: 
 
 @pytest.mark.parametrize(
     "words",
-    [
+    mark_long_except(
+        [
+            "✔️ done",
+            "👩‍💻 at work",
+            "👁️‍🗨️",
+            "é, ü, 漢",
+            "\\<?php ?>",
+            "a < b!",
+            "- [ ] a: b",
+            "[a](https://x.example) b",
+        ],
         "✔️ done",
-        "👩‍💻 at work",
-        "👁️‍🗨️",
-        "é, ü, 漢",
-        "\\<?php ?>",
         "a < b!",
-        "- [ ] a: b",
-        "[a](https://x.example) b",
-    ],
+    ),
 )
 def test_proposal_edited_with_visible_unicode_or_markup_can_be_approved(words: str) -> None:
     harness = start_with_proposal()

@@ -54,6 +54,7 @@ def test_thousands_of_parts_beyond_the_sub_issue_limit_cause_few_refused_request
     assert related(harness, "GET") <= 250, "those that must wait are not even looked up"
 
 
+@pytest.mark.long
 def test_freed_sub_issue_slot_is_filled_by_a_waiting_part() -> None:
     harness = lived(stated(105, "Part of #29"))
     before, calls = parts(harness), related(harness)
@@ -68,6 +69,7 @@ def test_freed_sub_issue_slot_is_filled_by_a_waiting_part() -> None:
     assert related(harness) == calls + 2
 
 
+@pytest.mark.long
 def test_preexisting_sub_issues_count_towards_githubs_limit() -> None:
     """They were made before ecos came."""
     harness = lived(stated(80, "Part of #29", by_hand=40))

@@ -12,6 +12,7 @@ from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.plan_files.service.reading import require_splittable
 from bot.features.plan_files.shortening import MAX_PLAN_LINES
 from bot.vocabulary import RepoId
+from tests.choice import mark_long_except
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.provider import Provider
 from tests.crews.split.script import (
@@ -51,7 +52,9 @@ async def test_prose_file_is_accepted_if_a_model_may_split_it(tmp_path, capfd, s
     assert 'ecos will open the master issue "Gift cards"' in capfd.readouterr().err
 
 
-@pytest.mark.parametrize("title", ["Gift cards", "Plan for gift cards", "Roadmap"])
+@pytest.mark.parametrize(
+    "title", mark_long_except(["Gift cards", "Plan for gift cards", "Roadmap"], "Roadmap")
+)
 async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
     prose = f"# {title}\n\nSell gift cards.\n"
     file = PlanFile(build_plan_text("cards.md", prose), "cards.md", RepoId(1), None, None)

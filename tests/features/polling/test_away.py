@@ -94,7 +94,7 @@ def test_failure_of_a_single_endpoint_is_still_logged_as_a_warning(laptop: Lapto
     assert [line for line in laptop.warnings if "502" in line and "asked again" in line]
 
 
-@pytest.mark.parametrize("asleep", [True, False])
+@pytest.mark.parametrize("asleep", mark_long_except([True, False], True))
 def test_pending_replies_and_events_survive_a_long_sleep_or_outage(
     laptop: Laptop, asleep: bool
 ) -> None:
@@ -203,6 +203,7 @@ def test_claim_does_not_expire_if_its_warning_was_not_posted_before_a_sleep(lapt
     assert (laptop.status(CHORE), len(laptop.list_reply_texts(CHORE))) == ("claimed @tom", 1)
 
 
+@pytest.mark.long
 def test_inactive_persons_claim_expires_even_if_the_laptop_mostly_sleeps(laptop: Laptop) -> None:
     claimed_by_tom(laptop)
     statuses = []
