@@ -1,9 +1,10 @@
 """Posts what an agent's summary has for a person: a question, or the report that the issue needs no change."""
 
 import re
+from contextlib import suppress
 
 from bot.api.arguments import MAX_TEXT_LENGTHS
-from bot.errors import Misconfigured, UserMistake
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import ASK
 from bot.features.claims.tools.arguments import Ask
 from bot.features.runs.arguments import RunnerJob
@@ -55,4 +56,8 @@ async def post_question(
             parts.folder.get_issue_files(job.item).log, f"The question was not posted: {refusal}"
         )
         return False
+    if outcome["ok"] and says_no_change_is_needed(words):
+        # Most likely no agent comes back. If this fails, the packages go once the issue is closed.
+        with suppress(Outage, OSError):
+            await workspace.remove_set_up_files()
     return outcome["ok"]

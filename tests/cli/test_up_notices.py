@@ -3,6 +3,7 @@
 from bot.cli.up.needs import NeedsTracker
 from bot.lab.sandbox import acts
 from tests.features.awareness.needs_harness import view
+from tests.features.merging.merging_harness import start_waiting
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 
 PULL = f"WAZAA#{NUMBER}"
@@ -45,3 +46,10 @@ def test_repair_is_announced_only_once_no_runner_is_connected():
     (notice,) = read_notices(tracker, harness)
     assert "needs a repair" in notice
     assert read_notices(tracker, harness) == []
+
+
+def test_merge_that_only_waits_is_not_announced():
+    desk = start_waiting()
+    live = desk.collect_live_facts()
+    lines = NeedsTracker().describe_new_needs(view(desk), live, desk.state.repositories)
+    assert not [line for line in lines if "asked for a merge" in line]

@@ -206,3 +206,10 @@ async def test_folder_grows_with_the_slots_and_not_with_120_issues(tmp_path):
     # A slot has its workspace, the checkout for its tests, and workspaces that wait for their removal.
     assert max(sizes) < 5 * slot_count * PACKAGE_BYTES
     assert final_size < PACKAGE_BYTES
+
+
+@long
+async def test_workspace_of_an_issue_that_needs_no_change_loses_its_packages(machine):
+    agent = "echo BEGIN SUMMARY; echo Already done: it is there; echo END SUMMARY"
+    assert await machine.run_once(agent) == ["asked"]
+    assert find_files(machine, "all.js") == []

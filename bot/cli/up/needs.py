@@ -17,6 +17,7 @@ from bot.cli.output.formatting import (
 from bot.features.awareness.needs import Entry, Wait, describe_entry, list_needs
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.system.terminal import substitute_program_name
 from bot.vocabulary import RepoId
 
@@ -77,6 +78,12 @@ class NeedsTracker:
 
         A pull request that waits for a review again is news only if it has a new commit.
         """
+        if (
+            entry.rule is Wait.REVIEW
+            and entry.item
+            and is_awaiting_merge(entry.item, audience.state)
+        ):
+            return False  # The user has just asked for that merge.
         if entry.item and entry.key in self._announced_heads:
             return _list_heads(entry, audience) != self._announced_heads[entry.key]
         return True

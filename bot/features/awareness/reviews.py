@@ -6,7 +6,7 @@ from functools import cache, partial
 from itertools import chain
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.runs.turn import Mover, Turn, TurnCause
+from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.orchestrator.say.merge_ordering import compute_merge_order
@@ -84,28 +84,13 @@ def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[Iss
     A pull request with a request to merge is left out, since its review is over.
     """
     work = finder.work
-    plans = {pull: plan for pull in pulls if (plan := _find_joint_plan(pull, work))}
-    if not plans:
-        return set()
-    members = JOINT_RUN_MEMBERS.of(work.state)
-    unfinished_plans = set()
-    for issue in finder.asked_work:
-        if find_unconfirmed_no_change(issue, work.state):
-            continue  # Its confirmation is part of the review.
-        plan = members[issue].plan if issue in members else finder.joint_runs.find_plan(issue)
-        if plan and plan not in unfinished_plans and _will_add_commit(finder.find_turn(issue)):
-            unfinished_plans.add(plan)
     return {
         pull
-        for pull, plan in plans.items()
-        if plan in unfinished_plans and not find_merge_request(pull, work.state)
+        for pull in pulls
+        if (plan := _find_joint_plan(pull, work))
+        and plan in finder.growing_plans
+        and not find_merge_request(pull, work.state)
     }
-
-
-def _will_add_commit(turn: Turn) -> bool:
-    if turn.cause is TurnCause.MERGING:  # That merge may wait for the review of the others.
-        return False
-    return turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME) or turn.cause is TurnCause.QUESTION
 
 
 def _find_joint_plan(pull: IssueId, work: WorkModel) -> IssueId | None:

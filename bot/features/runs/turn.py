@@ -38,6 +38,8 @@ class TurnCause(StrEnum):
     BACKOFF = "backoff"
     """The runner or its agent had a fault, and is tried again later."""
     BLOCKED = "blocked"
+    JOINED = "joined"
+    """The issue's work is done, and is reviewed once the rest of its joint run is."""
     NEXT_ROUND = "next-round"
     """Starting the issue now would make two pull requests of its joint run wait for each other."""
     CLOSED_PULL = "closed-pull"
@@ -104,6 +106,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.MERGING: Mover.TIME,
     TurnCause.BACKOFF: Mover.TIME,
     TurnCause.BLOCKED: Mover.OTHER_WORK,
+    TurnCause.JOINED: Mover.OTHER_WORK,
     TurnCause.NEXT_ROUND: Mover.OTHER_WORK,
     TurnCause.CLOSED_PULL: Mover.OTHER_WORK,
 }

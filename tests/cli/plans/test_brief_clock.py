@@ -1,35 +1,33 @@
-"""``ecos brief`` asks for the review of a joint run when the run is idle, and not between two attempts."""
+"""``ecos brief`` reports a wait that has become too long, although no entry of the log says so."""
 
 import json
 from contextlib import nullcontext
+from dataclasses import replace
 
 import pytest
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans import brief
-from bot.features.awareness.needs import Wait
-from bot.features.runs.joint_progress import MAX_IDLE_TIME
-from bot.vocabulary import DAY
+from bot.lab.sandbox import acts
 from tests.features.claims.harness import MINUTE
-from tests.features.runs.joint_harness import WEB, JointHarness
+from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+from tests.replica.harness import build_seeded_store
 
 
-@pytest.mark.parametrize(
-    ("idle_time", "is_asked"), [(MINUTE, False), (MAX_IDLE_TIME + MINUTE, True), (2 * DAY, True)]
-)
-def test_brief_measures_the_idle_time_although_no_later_entry_is_written(
-    ecos, monkeypatch, idle_time, is_asked
+@pytest.mark.parametrize(("elapsed", "is_reported"), [(0, False), (MINUTE, True)])
+def test_issue_that_stays_open_after_its_merge_is_reported_once_github_had_time_to_close_it(
+    ecos, monkeypatch, elapsed, is_reported
 ):
-    harness = JointHarness()
-    harness.add(WEB, harness.issue)
-    harness.settle()
-    pull = harness.join(harness.job())
-    harness.settle()
+    store = build_seeded_store()
+    repo = replace(store.repository_named(WAZAA), closes_issues_on_merge=False)
+    harness = RunHarness(store=store.with_repository(repo))
+    harness.deliver(harness.job())
+    harness.act(acts.MergePull("anna", WAZAA, NUMBER))
+    harness.wait(5_000)
     ledger = nullcontext(LedgerView(harness.history, harness.state))
     monkeypatch.setattr(brief, "open_ledger_view", lambda _: ledger)
-    monkeypatch.setattr(brief, "wall_clock", lambda: harness.state.recorded_at + idle_time)
+    monkeypatch.setattr(brief, "wall_clock", lambda: harness.state.recorded_at + elapsed)
 
     lines = json.loads(ecos("brief", "--all", "--json").out)["lines"]
 
-    reviews = [line["item"] for line in lines if line["rule"] == Wait.REVIEW]
-    assert any(item.endswith(pull) for item in reviews) == is_asked
+    assert any(line["cause"] == "not-closed" for line in lines) == is_reported

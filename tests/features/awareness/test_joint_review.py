@@ -6,7 +6,7 @@ from bot.features.claims.tools.arguments import Ask
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from tests.features.awareness.needs_harness import read_needs
+from tests.features.awareness.needs_harness import find_turn, read_needs
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import PROFILE
@@ -30,6 +30,7 @@ def test_review_is_asked_for_only_after_the_last_issue_has_joined():
     assert set(list_reviews(harness)) == unrelated, "the second issue can begin"
     job = harness.job()
     assert set(list_reviews(harness)) == unrelated, "the second issue is running"
+    assert find_turn(harness, harness.issue).cause == "joined"
     second = harness.join(job)
 
     assert set(list_reviews(harness)) - unrelated == {harness.id(first), harness.id(second)}

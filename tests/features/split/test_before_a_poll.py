@@ -2,10 +2,13 @@
 
 import pytest
 
+from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.split import comment
 from bot.lab.sandbox import acts
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
+from tests.features.awareness.needs_harness import view
 from tests.features.polling.harness import PollingHarness
 from tests.features.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
 from tests.features.split.split_harness import HERE, WAZAA, start_with_split_proposal
@@ -80,3 +83,13 @@ def test_plan_line_is_proposed_again_after_its_issue_is_deleted():
     assert [issue.title for issue in comment.parse_proposal(proposal).issues] == [
         "T1 Générer les codes"
     ]
+
+
+def test_plan_whose_filed_issues_are_not_polled_yet_is_not_the_persons_turn():
+    laptop = propose_without_the_middle()
+    laptop.run("approve")
+    assert laptop.id(FIRST) not in laptop.state.items
+
+    turn = TurnFinder(view(laptop).work, NO_LIVE_FACTS).find_turn(laptop.id(HERE))
+
+    assert turn.cause == "catching-up"

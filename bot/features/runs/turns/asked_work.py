@@ -58,5 +58,6 @@ def _list_given_plans(
     parents = {parent for issue in given_issues for parent in work.find_containing_items(issue)}
     for plan in filter(work.is_open, parents):
         items = compute_progress(plan, work).items
-        if 2 * len(items & given_issues) >= len(items):
+        is_plan = plan in work.masters or work.find_open_child_work_items(plan)
+        if is_plan and 2 * len(items & given_issues) >= len(items):
             yield plan

@@ -4,12 +4,13 @@ from functools import cache, cached_property
 
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.runs.joint_lookup import JointRunLookup
-from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turn import Mover, Turn, TurnCause
 from bot.features.runs.turns.asked_work import find_asked_work
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.turns.runners import StartTurnFinder, is_agent_at_work
 from bot.features.split.facts import SPLITS
+from bot.frozen import replace
 from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
@@ -19,7 +20,8 @@ from bot.state.feature_tables.claims import (
     ClaimStage,
     get_stored_marks,
 )
-from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
 from bot.vocabulary import Duration, IssueId
@@ -31,6 +33,8 @@ from bot.work.status import WorkModel
 
 TIME_TO_CLOSE = Duration(30_000)
 """How long GitHub or ecos may take to close an issue whose work is done."""
+TIME_TO_READ = Duration(5 * 60_000)
+"""How long a poll may take to find an issue that ecos has filed."""
 
 _WAITING_REASONS = (ReasonKind.WAITS, ReasonKind.ORDER)
 _CAUSE_BY_REASON = {
@@ -60,6 +64,33 @@ class TurnFinder:
 
     def find_turn(self, item: IssueId) -> Turn:
         """Return whose turn it is at the open ``item``, and why."""
+        turn = self._find_own_turn(item)
+        if turn.cause is TurnCause.REVIEW and self.joint_runs.find_plan(item) in self.growing_plans:
+            return replace(turn, cause=TurnCause.JOINED)
+        return turn
+
+    @cached_property
+    def growing_plans(self) -> set[IssueId]:
+        """The plans whose joint run will get another commit by itself, or after an answer."""
+        members = JOINT_RUN_MEMBERS.of(self._state)
+        plans = set()
+        for issue in self.asked_work:
+            plan = members[issue].plan if issue in members else self.joint_runs.find_plan(issue)
+            if plan and plan not in plans and self._will_add_commit(issue):
+                plans.add(plan)
+        return plans
+
+    def _will_add_commit(self, issue: IssueId) -> bool:
+        turn = self._find_own_turn(issue)
+        if turn.cause is TurnCause.QUESTION:
+            # To confirm that an issue needs no change is part of the review.
+            return not find_unconfirmed_no_change(issue, self._state)
+        # A merge may wait for the review of the other pull requests.
+        is_moving = turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)
+        return is_moving and turn.cause is not TurnCause.MERGING
+
+    def _find_own_turn(self, item: IssueId) -> Turn:
+        """Return the turn at ``item``, without regard to the other issues of its joint run."""
         run = AGENT_RUNS.of(self._state).get(item)
         if run and run.is_running:
             return Turn(item, TurnCause.RUNNING, profile=run.attempts[-1].profile)
@@ -97,6 +128,8 @@ class TurnFinder:
         """
         if item in self._items_in_cycles:
             return Turn(item, TurnCause.CYCLE)
+        if item in self._items_being_filed:
+            return Turn(item, TurnCause.CATCHING_UP)
         if ReasonKind.UNRESOLVED in kinds or not self.work.list_awaited_items(item):
             return Turn(item, TurnCause.HELD)
         if kinds.issubset(_WAITING_REASONS) and (turn := self._starts.find_later_obstacle(item)):
@@ -115,8 +148,23 @@ class TurnFinder:
         groups = find_strongly_connected_components(self.asked_work, list_awaited, {})
         return {item for group in groups if len(group) > 1 for item in group}
 
+    @cached_property
+    def _items_being_filed(self) -> set[IssueId]:
+        """The plans and issues of the splits whose issues ecos is still filing, or has yet to read back."""
+        items = set()
+        for plan, split in SPLITS.of(self._state).items():
+            issues = [
+                part.item for part in split.parts if part.item and self.work.sees(part.item.repo)
+            ]
+            has_unread_issue = any(issue not in self._state.items for issue in issues)
+            if split.underway or (has_unread_issue and self.work.now - split.at < TIME_TO_READ):
+                items |= {plan, *issues}
+        return items
+
     def _find_plan_turn(self, plan: IssueId) -> Turn:
         """Return the turn at a plan that has no open part."""
+        if plan in self._items_being_filed:
+            return Turn(plan, TurnCause.CATCHING_UP)
         if find_remaining_items(plan, self.work):
             return Turn(plan, TurnCause.BLOCKED)
         if compute_progress(plan, self.work).pieces and not self._has_tasks_without_issue(plan):
@@ -128,8 +176,6 @@ class TurnFinder:
 
     def _find_split_turn(self, plan: IssueId) -> Turn:
         """Return the turn at a plan whose work needs issues."""
-        if (split := SPLITS.of(self._state).get(plan)) and split.underway:
-            return Turn(plan, TurnCause.CATCHING_UP)  # Its issues are being filed.
         for name in list_open_drafts(plan, self._state, DraftPurpose.SPLIT):
             is_proposed = OPEN_DRAFTS.of(self._state)[name].comment is not None
             return Turn(plan, TurnCause.PROPOSAL if is_proposed else TurnCause.CATCHING_UP)
