@@ -59,10 +59,9 @@ DESCRIPTIONS = {
         up to date.
     """,
     "stop": """
-        Stop the agent that `ecos run` started on the issue ITEM.
+        Stop the agent that `ecos run` started on the issue ITEM, or on each issue of the plan ITEM.
 
-        Its work is kept. No agent starts on that issue again until you write `/ecos release` in a comment on
-        it.
+        The work is kept. No agent starts there again until you run `ecos release ITEM`.
     """,
     "repair": """
         Send ITEM, a pull request that an agent opened, back to an agent.

@@ -117,7 +117,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'web#7' use a UUID", "'web#7' --confirm"),
         ),
         Entry(
-            "stop", "Stop the agent that works on an issue", COMMENT_COMMANDS_MODULE, ("'web#7'",)
+            "stop", "Stop the agents of an issue or a plan", COMMENT_COMMANDS_MODULE, ("'web#7'",)
         ),
         Entry(
             "repair",
@@ -275,7 +275,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             AGENT_TOOLS_MODULE,
             ("'web#7' 'UUID or token?'",),
         ),
-        Entry("release", "Give up your claim on an issue", AGENT_TOOLS_MODULE, ("'web#7'",)),
+        Entry("release", "Give up your claim, or end a stop", AGENT_TOOLS_MODULE, ("'web#7'",)),
         Entry(
             "done",
             "Finish an issue that you have claimed",

@@ -13,6 +13,7 @@ from bot.dashboard.web import Dashboard
 from bot.features.checks.review import describe_review
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import PREVIEW
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
@@ -123,7 +124,9 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
 
 def print_review(harness, capsys):
     audience = LedgerView(harness.history, harness.state).build_audience()
-    show_review(describe_review(harness.id(harness.plan), audience, audience.language))
+    show_review(
+        describe_review(harness.id(harness.plan), audience, audience.language, NO_LIVE_FACTS)
+    )
     return capsys.readouterr().out
 
 

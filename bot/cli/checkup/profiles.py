@@ -20,10 +20,10 @@ from bot.vocabulary import Instant
 
 
 def check_pauses(state: State, now: Instant) -> Iterator[DoctorFinding]:
-    """Warn of each profile that starts no agent because it is paused."""
+    """Warn of each profile that a person or a fault has paused."""
     for name in sorted(PROFILE_ACCOUNTS.of(state)):
         budget = build_budget(name, state, now)
-        if budget.pause and budget.pause.only is None and find_agent_by_name(name, state):
+        if budget.pause and find_agent_by_name(name, state):
             yield report_warning("profiles", explain_pause(budget.pause, budget))
 
 

@@ -14,6 +14,7 @@ import click
 
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
@@ -213,7 +214,8 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value
         if isinstance(message, PlanShown):
-            reply["review"] = describe_review(message.item, audience, audience.language)
+            live = read_live_facts(fetch_bot_report(environment))
+            reply["review"] = describe_review(message.item, audience, audience.language, live)
         if not ledger.state.applied:
             print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
         return reply

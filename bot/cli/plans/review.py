@@ -27,6 +27,8 @@ def show_review(review: Json) -> None:
         if issue["has_unread_pull"]:
             reasons = "ecos has not read its pull request yet"
         print_safe_text(f"  {_format_item(issue['item'])}: {issue['status']} ({reasons})")
+        if issue["turn"] and not issue["has_unread_pull"]:
+            print_safe_text(f"    {issue['turn']['words']}")
     for line in review["lines_without_issue"]:
         print_safe_text(f"  {line}: no issue yet")
 

@@ -27,6 +27,8 @@ POLL_INTERVAL_SECONDS = 0.5
 """How often the printer looks whether the bot's state has changed."""
 MAX_CHECK_INTERVAL_SECONDS = 60
 """The longest time between two checks for new entries. An entry may also appear just because time has passed."""
+MESSAGE_CHECK_INTERVAL_SECONDS = 10
+"""The longest time between two checks while a message waits to be due."""
 COOLDOWN_FACTOR = 10
 """The pause after a check lasts this many times as long as the check itself, which reads every item."""
 MAX_COOLDOWN_SECONDS = 10
@@ -124,7 +126,11 @@ class NeedsPrinter:
             await asyncio.sleep(
                 min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS)
             )
-            while bot.state is state and time.monotonic() < started_at + MAX_CHECK_INTERVAL_SECONDS:
+            is_message_coming = self._messenger.has_message()
+            interval = (
+                MESSAGE_CHECK_INTERVAL_SECONDS if is_message_coming else MAX_CHECK_INTERVAL_SECONDS
+            )
+            while bot.state is state and time.monotonic() < started_at + interval:
                 has_caught_up = self._find_up_to_date_repos() - self._synced_repos
                 if has_caught_up or bot.runs.collect_live_facts() != live:
                     break

@@ -1,7 +1,5 @@
 """The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
 
-from dataclasses import replace
-
 from bot.dashboard.actions import describe_open_question
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.pages.runs import describe_run
@@ -18,9 +16,8 @@ from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.runs.service.requesting import is_plan
-from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
-from bot.features.runs.turns.texts import render_turn_with_mover
+from bot.features.runs.turns.texts import TurnDescription, describe_turn
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
@@ -85,15 +82,10 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
     }
 
 
-def _describe_turn(viewer: Viewer, item: IssueId) -> PageData | None:
-    """Say whose turn it is at ``item``, unless agents were not asked to do it or it only waits for other work."""
-    untitled = replace(viewer.audience, words=lambda _: None)
-    finder = TurnFinder(untitled.work, viewer.live)
-    turn = finder.find_turn(item) if item in finder.asked_work else None
-    if turn is None or turn.cause is TurnCause.BLOCKED:
-        return None
-    words = render_turn_with_mover(turn, untitled, untitled.state.policy.language)
-    return {"who": turn.mover.value, "cause": turn.cause.value, "words": str(words)}
+def _describe_turn(viewer: Viewer, item: IssueId) -> TurnDescription | None:
+    audience = viewer.audience
+    finder = TurnFinder(audience.work, viewer.live)
+    return describe_turn(item, finder, audience, audience.state.policy.language)
 
 
 async def _show_text_to_approve(viewer: Viewer, request: Request) -> PageData:

@@ -32,7 +32,9 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
 
     def compute(reader: Viewer) -> PageData:
-        return describe_review(plan, reader.audience, reader.audience.state.policy.language)
+        return describe_review(
+            plan, reader.audience, reader.audience.state.policy.language, reader.live
+        )
 
     review = deepcopy(
         await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "review")

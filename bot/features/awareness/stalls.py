@@ -13,6 +13,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
     {
         TurnCause.STANDS_BACK,
         TurnCause.QUESTION,
+        TurnCause.NO_CHANGE,
         TurnCause.DROP_PROPOSED,
         TurnCause.GIVEN_BACK,
         TurnCause.UNAPPROVED,

@@ -8,6 +8,9 @@ from typing import Any
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.texts import describe_stage
+from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.live_facts import LiveFacts
+from bot.features.runs.turns.texts import describe_turn
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around
@@ -42,7 +45,7 @@ from bot.work.texts import render_reason
 Json = dict[str, Any]
 
 
-def describe_review(plan: IssueId, audience: Audience, language: Language) -> Json:
+def describe_review(plan: IssueId, audience: Audience, language: Language, live: LiveFacts) -> Json:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers, as JSON data."""
     order = compute_merge_order_around(plan, audience)
     pulls = [_describe_pull(step, audience, language, is_stopped=False) for step in order.free]
@@ -55,6 +58,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
         for item in find_contained_work(plan, work)
         if work.is_open(item) and item not in covered and not work.find_open_child_work_items(item)
     ]
+    finder = TurnFinder(work, live)
     unchanged = {
         issue: question
         for issue in missing
@@ -80,7 +84,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
             for issue, question in unchanged.items()
         ],
         "missing": [
-            _describe_issue_without_pull(issue, audience, language)
+            _describe_issue_without_pull(issue, audience, language, finder)
             for issue in missing
             if issue not in unchanged
         ],
@@ -268,7 +272,9 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
     }
 
 
-def _describe_issue_without_pull(issue: IssueId, audience: Audience, language: Language) -> Json:
+def _describe_issue_without_pull(
+    issue: IssueId, audience: Audience, language: Language, finder: TurnFinder
+) -> Json:
     standing = audience.work.explain_status(issue)
     reasons = (
         render_reason(reason, audience.render_short_name, language) for reason in standing.reasons
@@ -280,6 +286,7 @@ def _describe_issue_without_pull(issue: IssueId, audience: Audience, language: L
         "status": standing.status.value,
         "reasons": [strip_markdown(reason) for reason in reasons],
         "has_unread_pull": is_unread and standing.status in TAKEN_STATUSES,
+        "turn": describe_turn(issue, finder, audience, language),
     }
 
 

@@ -72,6 +72,8 @@ class TurnCause(StrEnum):
     ELSEWHERE = "elsewhere"
     """The pull request to repair is in another repository than its issue."""
     QUESTION = "question"
+    NO_CHANGE = "no-change"
+    """An agent says that the issue needs no change, and a person must confirm that."""
     DROP_PROPOSED = "not-planned"
     GIVEN_BACK = "given-back"
     STOPPED = "stopped"

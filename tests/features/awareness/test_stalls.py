@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from bot.cli.checkup.profiles import check_pauses
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
 from bot.cli.plans.turns import list_turn_rows
@@ -90,6 +91,8 @@ def test_missing_label_of_a_blocked_issue_is_named_while_its_blocker_still_runs(
 
     (entry,) = list_stalls(harness)
     assert (entry.item, entry.turns[0].cause) == (harness.id(second), TurnCause.NO_LABEL)
+    review = Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
+    assert f"{second} lacks the label" in review
 
 
 def test_runner_with_little_disk_space_gets_no_work_and_the_person_is_told():
@@ -204,3 +207,9 @@ def test_issue_that_a_person_kept_for_themselves_is_a_stall_only_if_it_blocks_ot
 
     harness.says("anna", for_agents, f"Depends on gerivdb/{kept}")
     assert list_causes(harness) == [TurnCause.ASSIGNED]
+
+
+def test_doctor_warns_of_a_pause_that_only_one_issue_has_caused():
+    harness = RunHarness()
+    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED)
+    assert len([*check_pauses(harness.state, harness.now)]) == 1

@@ -71,7 +71,7 @@ class ScriptedAcpAgent:
 
     async def _decide(self, prompt: str) -> schema.PromptResponse:
         """Say in the final message that no change is needed, or report a decision once a person insists."""
-        words = "I looked.\n\nAlready done: the schema has it."
+        words = "## Summary\n\nAlready done: the schema has it."
         if "with an index" in prompt:
             (self._folder / "index.sql").write_text("index", "utf-8")
             words = "Added it.\n\n- **DECISION:** The index is unique."

@@ -52,7 +52,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.HIDDEN_RIGHTS: HIDDEN_RIGHTS_TEXT,
     TurnCause.NO_SKILL: "in need of other skills",
     TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",
-    TurnCause.STOPPED: "stopped (`/ecos release` ends that)",
+    TurnCause.STOPPED: "stopped (`/ecos release` on the stopped issue or plan ends that)",
     TurnCause.MANUAL_STEP: "for a person (do the step that `ecos brief` names, then close it)",
     TurnCause.ELSEWHERE: "with a pull request in another repository",
     TurnCause.MERGING: "with a pull request that waits to be merged",

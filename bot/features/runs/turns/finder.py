@@ -83,8 +83,7 @@ class TurnFinder:
     def _will_add_commit(self, issue: IssueId) -> bool:
         turn = self._find_own_turn(issue)
         if turn.cause is TurnCause.QUESTION:
-            # To confirm that an issue needs no change is part of the review.
-            return not find_unconfirmed_no_change(issue, self._state)
+            return True
         # A merge may wait for the review of the other pull requests.
         is_moving = turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)
         return is_moving and turn.cause is not TurnCause.MERGING
@@ -108,6 +107,8 @@ class TurnFinder:
                 ReasonKind.WAITS | ReasonKind.ORDER | ReasonKind.OPEN_PARTS | ReasonKind.MANUAL_STEP
             ):
                 return self._find_waiting_turn(item, kinds)
+            case ReasonKind.QUESTION if find_unconfirmed_no_change(item, self._state):
+                return Turn(item, TurnCause.NO_CHANGE)
             case ReasonKind.OPEN_PULL:
                 return Turn(item, find_pull_cause(item, self.work), item)
             case ReasonKind.HAS_PULL | ReasonKind.IMPLEMENTED:

@@ -1,10 +1,13 @@
 """Renders a turn as sentences that say what happens next, or what a person must do."""
 
+from dataclasses import replace
+from typing import TypedDict
+
 from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import Language
+from bot.vocabulary import IssueId, Language
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
 
@@ -22,7 +25,6 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         name=str(audience.render_short_name(stopped_plan or turn.item)),
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         profile=turn.profile,
-        needs_no_change=find_unconfirmed_no_change(turn.item, audience.state) is not None,
         label=audience.state.policy.agent_rules.label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
     )
@@ -32,3 +34,23 @@ def render_turn_with_mover(turn: Turn, audience: Audience, language: Language) -
     """Render ``turn`` after a few words that say whose it is."""
     text = render_turn(turn, audience, language)
     return TEXTS[language].with_mover(mover=turn.mover.value, text=text)
+
+
+class TurnDescription(TypedDict):
+    who: str
+    cause: str
+    words: str
+
+
+def describe_turn(
+    item: IssueId, finder: TurnFinder, audience: Audience, language: Language
+) -> TurnDescription | None:
+    """Describe the turn at ``item`` for a place that shows its title and its status already.
+
+    The result is None if agents were not asked to do the item, or it only waits for other work.
+    """
+    turn = finder.find_turn(item) if item in finder.asked_work else None
+    if turn is None or turn.cause is TurnCause.BLOCKED:
+        return None
+    words = render_turn_with_mover(turn, replace(audience, words=lambda _: None), language)
+    return TurnDescription(who=turn.mover.value, cause=turn.cause.value, words=str(words))
