@@ -35,6 +35,7 @@ CHECKED = [
         "MCP_HOSTS",
         "CREW_PYTHON",
         "LLM_RECORD",
+        "NOTIFY_URL",  # Apprise checks it: see tests/cli/notify/test_address.py.
         "PRIVATE_KEY",
         "WEBHOOK_SECRET",
     )

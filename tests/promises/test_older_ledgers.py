@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 
 from bot.features.drafts.table import OPEN_DRAFTS
@@ -17,6 +18,7 @@ from bot.github.own.seal import find_seal
 from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
+from bot.record.fact import PlanEntry
 from bot.state import snapshot
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, run_ecos_serve
@@ -67,6 +69,10 @@ def parse_state(saved: bytes) -> Any:
     """Return the state in a snapshot as JSON, with the features' tables and the keys' versions by name."""
     state = json.loads(saved)["state"]
     tables = {table["kind"]: table for table in state["tables"]}
+    # A snapshot now leaves out the fields of a plan's entry that have their default.
+    defaults = json.loads(msgspec.json.encode(msgspec.structs.asdict(PlanEntry(0))))
+    for _, plan in tables.get("entries", {}).get("data", ()):
+        plan["entries"] = [defaults | entry for entry in plan["entries"]]
     return state | {"tables": tables, "versions": dict(state["versions"])}
 
 

@@ -51,7 +51,7 @@ QUERIES = {
     ),
 }
 """They show other templates, or what was typed into the filters."""
-WITHOUT_TEXTS = {"/deliveries", "/queues", "/replicas"}
+WITHOUT_TEXTS = {"/deliveries", "/preflight", "/queues", "/replicas"}
 
 
 class Injected(AssertionError):

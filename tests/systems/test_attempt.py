@@ -33,7 +33,7 @@ async def check_attempt(folder: Path, settings: Path) -> None:
 
         assert runner.process.returncode == 0, (runner.events, runner.errors.read_bytes())
         assert [event["ending"] for event in runner.events if event["ending"]] == ["pull-request"]
-        assert [*lab.folder.glob("*/work/*/w1")] == []
+        assert [*lab.folder.rglob("work/*/w1")] == []
         (pull,) = lab.pulls()[issue]
         commit = lab.stage.world.store.commits[branch_of(pull).head]
         assert (branch_of(pull).into, commit.parent) == ("trunk", base)

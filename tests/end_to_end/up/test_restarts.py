@@ -35,7 +35,7 @@ async def test_restart_keeps_the_port_a_sign_in_a_sign_out_and_the_masked_output
         csrf = re.search('name="csrf" value="(.*?)"', (await open_page(address, leaving)).text)[1]
         await open_page(f"{address}/sign-out", leaving, {"csrf": csrf})
         await up.says("opened noor/core#")
-        [record] = laptop.folder.glob("home/.local/state/ecos/run*/work/*/1.json")
+        [record] = laptop.folder.rglob("work/*/1.json")
         await up.until(lambda: not record.with_name("w1").exists())
 
     async with laptop.up("--yes") as up:

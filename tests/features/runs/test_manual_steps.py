@@ -58,6 +58,7 @@ def test_joint_run_asks_for_the_review_then_for_the_step_and_goes_on_once_it_is_
     assert {*to_request} == {*map(harness.id, (harness.issue, *followers))}
 
     pull = harness.join(harness.job())
+    harness.settle()
     assert (harness.id(pull),) in [entry.pulls for entry in read_needs(harness)]
     assert list_needed(harness, Wait.MANUAL_STEP) == []
     assert (harness.standing(step), harness.next().job) == ("blocked", None)
