@@ -72,7 +72,8 @@ def parse_state(saved: bytes) -> Any:
     # A snapshot now leaves out the fields of a plan's entry that have their default.
     defaults = json.loads(msgspec.json.encode(msgspec.structs.asdict(PlanEntry(0))))
     for _, plan in tables.get("entries", {}).get("data", ()):
-        plan["entries"] = [defaults | entry for entry in plan["entries"]]
+        for name in plan.keys() & {"entries", "criteria"}:
+            plan[name] = [defaults | entry for entry in plan[name]]
     return state | {"tables": tables, "versions": dict(state["versions"])}
 
 
