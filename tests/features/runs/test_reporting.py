@@ -192,7 +192,10 @@ def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(
         send_heartbeats(harness, minutes, job := harness.job())
         harness.end(job, AgentAttemptEnding.CRASHED)
     _explain_item(
-        harness.id(harness.issue), harness.issue, LedgerView(harness.history, harness.state)
+        harness.id(harness.issue),
+        harness.issue,
+        LedgerView(harness.history, harness.state),
+        turns=[],
     )
 
     assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
