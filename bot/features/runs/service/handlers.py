@@ -18,14 +18,14 @@ from bot.features.runs import pin_arguments, rules
 from bot.features.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
-from bot.features.runs.joint_rules import find_closed_pull
 from bot.features.runs.limits import build_budget
-from bot.features.runs.merge_hold import (
-    WAITS_TO_MERGE_MESSAGE,
-    would_push_to_held_pull,
-)
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.service import listing, pins, requesting
+from bot.features.runs.service.interruptions import (
+    explain_publishing_delay,
+    find_interruption,
+    find_stop_for_pending_merge,
+)
 from bot.features.runs.service.known_runners import TIME_TO_CONNECT
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.runs.service.reports import Report, ReportStore
@@ -51,7 +51,6 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
     AttemptBooking,
-    ProfilePause,
     SetUpFault,
     find_attempt,
     find_booking,
@@ -59,15 +58,11 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_pull
 from bot.state.feature_tables.deliveries import Delivery
-from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.run_requests import RunRequest
-from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
-from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
-from bot.work.stops import find_stopped_plan, has_own_stop
 
 COST_STEPS_PER_ALLOWANCE = 20
 """A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
@@ -250,7 +245,7 @@ class RunService:
                     fingerprints=params.fingerprints,
                 )
             )
-            if _should_log_heartbeat(booking, new_booking) and not _find_interruption(
+            if _should_log_heartbeat(booking, new_booking) and not find_interruption(
                 caller, booking
             ):
                 await self._runner_calls.submit(call)
@@ -283,9 +278,9 @@ class RunService:
         booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
         seconds_left = compute_remaining(booking.most_time, booking.time, 1000)
         dollars_left = compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
-        external_stop = external_stop or _find_stop_for_pending_merge(caller, booking)
+        external_stop = external_stop or find_stop_for_pending_merge(caller, booking)
         stop, message = (
-            _find_interruption(caller, booking) or external_stop or change_stop or (None, "")
+            find_interruption(caller, booking) or external_stop or change_stop or (None, "")
         )
         if stop is None and 0 in (seconds_left, dollars_left):
             stop = AgentAttemptEnding.LIMIT
@@ -304,7 +299,7 @@ class RunService:
             message=message,
             seconds_left=seconds_left,
             dollars_left=dollars_left,
-            stale=_explain_publishing_delay(caller, booking, staleness),
+            stale=explain_publishing_delay(caller, booking, staleness),
         )
 
     async def _record_push(
@@ -353,7 +348,7 @@ class RunService:
         self._starter.known_runners.note_sign_of_life(profile, booking.runner, caller.ports.now())
         item = booking.item
         if ending not in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
-            stop = _find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
+            stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
                 caller, booking
             )
             ending = stop[0] if stop else ending
@@ -575,60 +570,4 @@ def _should_log_heartbeat(old: AttemptBooking, new: AttemptBooking) -> bool:
         or (new.most_time, new.most_cost) != (old.most_time, old.most_cost)
         or (bool(new.time), new.cost is None) != (bool(old.time), old.cost is None)
         or (new.most_cost is not None and cost_increase * COST_STEPS_PER_ALLOWANCE > new.most_cost)
-    )
-
-
-def _find_interruption(
-    caller: Caller, booking: AttemptBooking
-) -> tuple[AgentAttemptEnding, str] | None:
-    """Return an ending and a message if the attempt cannot go on for a reason that is not its agent's failure."""
-    item = booking.item
-    state = caller.state
-    if is_standing_back(state):
-        return AgentAttemptEnding.STOPPED, "another installation of ecos goes on"
-    if item.repo not in caller.works or not is_open_issue_in_served_repo(item, state):
-        return AgentAttemptEnding.STOPPED, "the issue is closed or gone"
-    if has_own_stop(item, state) or find_stopped_plan(item, build_work_for_readers(state, None)):
-        return AgentAttemptEnding.STOPPED, "a person stopped it"
-    questions = QUESTIONS.of(state).get(item)
-    work = caller.build_work_model()
-    if questions and not questions[-1].settled:
-        return AgentAttemptEnding.ASKED, "it asked a person"
-    if work.get_status(item) is Status.ON_HOLD:
-        return AgentAttemptEnding.STOPPED, "the issue is on hold"
-    if work.get_status(item) is Status.BLOCKED:
-        return AgentAttemptEnding.BLOCKED, "the issue is blocked"
-    member = JOINT_RUN_MEMBERS.of(state).get(item)
-    if member and find_closed_pull(member.plan, item.repo, state):
-        return AgentAttemptEnding.STOPPED, "the pull request of its plan was closed"
-    if rules.find_booking_claim(booking, state) is None:
-        return AgentAttemptEnding.STOPPED, "its claim has ended"
-    if build_budget(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
-        return AgentAttemptEnding.STOPPED, "the profile is paused"
-    return None
-
-
-def _find_stop_for_pending_merge(
-    caller: Caller, booking: AttemptBooking
-) -> tuple[AgentAttemptEnding, str] | None:
-    """Return an ending and a message if the attempt would push to a pull request that waits to be merged.
-
-    An attempt in a joint run is not stopped: it waits instead.
-    """
-    is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
-    if is_joint or not would_push_to_held_pull(booking.item, caller.build_work_model()):
-        return None
-    return AgentAttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
-
-
-def _explain_publishing_delay(
-    caller: Caller, booking: AttemptBooking, staleness: StalenessSummary | None
-) -> str:
-    """Return why the attempt must not publish anything for now, or an empty string if it may publish."""
-    if staleness and not staleness.is_lasting:
-        return staleness.message
-    return (
-        WAITS_TO_MERGE_MESSAGE
-        if would_push_to_held_pull(booking.item, caller.build_work_model())
-        else ""
     )
