@@ -72,7 +72,7 @@ try {
   await look("run");
 
   await press("link", "Home");
-  const plan = page.locator("#plans-to-review li").filter({ hasText: "daily budget" });
+  const plan = page.locator("#ready-plans li").filter({ hasText: "daily budget" });
   await plan.getByText("3 pull requests").waitFor();
   await look("to-review");
   await press("link", "Review the plan", plan);
