@@ -1,6 +1,5 @@
 """When the wake lock is held, if no bot answers. In tests, wakepy does not ask the system."""
 
-
 import pytest
 import wakepy
 
