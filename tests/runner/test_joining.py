@@ -13,7 +13,7 @@ from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import TOGETHER
-from bot.features.runs.service import handlers
+from bot.features.runs.service import interruptions
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -368,7 +368,9 @@ async def test_two_machines_that_push_one_after_the_other_keep_both_sections(
 async def test_no_agent_starts_if_the_joint_pull_request_is_closed_right_after_the_claim(
     machine, monkeypatch
 ):
-    monkeypatch.setattr(handlers, "find_closed_pull", lambda *_: None)  # The bot has not read it.
+    monkeypatch.setattr(
+        interruptions, "find_closed_pull", lambda *_: None
+    )  # The bot has not read it.
     await plan_two_issues(machine)
     opened = await finish(machine, await machine.claim_issue(OWN_FILE))
     began = machine.lab.folder / "began"
