@@ -41,8 +41,8 @@ EDITS = (
     ),
     (
         "CHANGELOG.md",
-        "### What you gain\n",
-        "### What you gain\n\n- `/ecos wave` greets an item.\n",
+        "# Changelog\n",
+        "# Changelog\n\n- `/ecos wave` greets an item.\n",
     ),
 )
 """All that a person edits outside of the folder."""
