@@ -441,7 +441,13 @@ LEAKS: dict[str, tuple[object, str, object]] = {
         "group_needs",
         lambda viewer, entries, real=home.group_needs: (
             real(viewer, entries)
-            | {"reviews": {"rows": [], "total": len(everything(viewer.audience).state.items)}}
+            | {
+                "reviews": {
+                    "rows": [],
+                    "plans": [],
+                    "total": len(everything(viewer.audience).state.items),
+                }
+            }
         ),
     ),
     "removed rights stay": (viewers, "ROLE_CACHE_DURATION", DAY),
