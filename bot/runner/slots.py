@@ -12,18 +12,18 @@ from msgspec.structs import replace
 
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST, NEXT, PIN_JOBS
-from bot.features.runs.pin_arguments import ListPinJobs
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.operations import CHORES, LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
+from bot.runner.chores import ChoreWatcher
 from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.cleaning import FolderCleaner
 from bot.runner.disk_guard import DiskGuard
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pins.watcher import PinWatcher
 from bot.runner.result import AttemptResult
 from bot.runner.saved_reports import post_overdue_reports
 from bot.system.tasks import cancel_and_wait, wait_for
@@ -33,7 +33,7 @@ LONG_POLL_SECONDS = 10
 SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 CLEANUP_INTERVAL_SECONDS = 60
-PIN_JOB_POLL_SECONDS = 2
+CHORE_POLL_SECONDS = 2
 MAX_REMOVAL_DELAY_SECONDS = 2
 """How long the removal of a workspace leaves processor and disk to slots that are starting their agents."""
 _DISK_REASON = "disk"
@@ -69,8 +69,8 @@ class AgentRunner:
         self._stopping = asyncio.Event()
         self._error: BaseException | None = None
         self._base_watch = BaseBranchWatcher(parts, work_request.runner)
-        self._pin_watcher = PinWatcher()
-        self._is_trying_pins = False
+        self._chore_watcher = ChoreWatcher()
+        self._is_trying_chores = False
         self._cleaner = FolderCleaner(parts)
         self._attempt_ended = asyncio.Event()
         self._disk_guard = DiskGuard(parts, self._cleaner)
@@ -102,19 +102,19 @@ class AgentRunner:
         if self._work_request.limits.dollars or self._work_request.limits.daily_dollars:
             self._warn_of_dollar_limit()
         self._set_slot_count(self._wanted_slots)
-        chores = [asyncio.create_task(self._run_housekeeping())]
+        side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
-            chores.append(asyncio.create_task(self._watch_pin_jobs()))
+            side_tasks.append(asyncio.create_task(self._watch_chores()))
         removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
-        for chore in (*chores, removal_task):
-            chore.add_done_callback(self._stop_if_task_failed)
+        for task in (*side_tasks, removal_task):
+            task.add_done_callback(self._stop_if_task_failed)
         try:
             await self._stopping.wait()
-            await cancel_and_wait(*chores)
+            await cancel_and_wait(*side_tasks)
             await self._shut_down_slots()
         finally:
             await cancel_and_wait(
-                *chores,
+                *side_tasks,
                 removal_task,
                 *self._tasks.values(),
                 repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS,
@@ -159,7 +159,7 @@ class AgentRunner:
                 wait_seconds = 0
             elif slot > max(answer.slots, 1):
                 break
-            elif await self._retest_failed_bases(answer) or await self._try_last_pin_jobs(slot):
+            elif await self._retest_failed_bases(answer) or await self._try_last_chores(slot):
                 wait_seconds = 0
             else:
                 self._handle_no_work(answer)
@@ -202,33 +202,33 @@ class AgentRunner:
             return False
         return await self._base_watch.retry_bases(answer.waiting)
 
-    async def _watch_pin_jobs(self) -> None:
-        """Try the pin jobs of the profile beside the slots, so that a merge never waits for an agent to finish."""
+    async def _watch_chores(self) -> None:
+        """Try the chores of the profile beside the slots, so that a merge never waits for an agent to finish."""
         while True:
-            await self._try_due_pin_jobs()
-            await asyncio.sleep(PIN_JOB_POLL_SECONDS)
+            await self._try_due_chores()
+            await asyncio.sleep(CHORE_POLL_SECONDS)
 
-    async def _try_last_pin_jobs(self, slot: int) -> bool:
-        """With ``once``, use the first slot for the pin jobs while it has no issue. Return whether it tried any."""
+    async def _try_last_chores(self, slot: int) -> bool:
+        """With ``once``, use the first slot for the chores while it has no issue. Return whether it tried any."""
         if not self._once or slot != 1:
             return False
-        self._is_trying_pins = True
+        self._is_trying_chores = True
         try:
-            return await self._try_due_pin_jobs()
+            return await self._try_due_chores()
         finally:
-            self._is_trying_pins = False
+            self._is_trying_chores = False
 
-    async def _try_due_pin_jobs(self) -> bool:
-        """Try each pin job that is due, and return whether there was one."""
+    async def _try_due_chores(self) -> bool:
+        """Try each chore that is due, and return whether there was one."""
         parts = self._parts
         try:
-            jobs = await parts.bot.call_if_offered(PIN_JOBS, ListPinJobs(parts.profile.name))
+            chores = await parts.bot.call_if_offered(CHORES, ListChores(parts.profile.name))
         except Outage:  # The slots report it if the bot refuses the runner.
             return False
-        due_jobs = self._pin_watcher.select_due(jobs or ())
-        for job in due_jobs:
-            await self._pin_watcher.try_job(parts, job)
-        return bool(due_jobs)
+        due_chores = self._chore_watcher.select_due(chores.list_all() if chores else ())
+        for chore in due_chores:
+            await self._chore_watcher.try_chore(parts, chore)
+        return bool(due_chores)
 
     def _handle_no_work(self, answer: runs.NextResult) -> None:
         """Report why the runner is idle if the reason is new. With ``once``, stop the runner if nothing is
@@ -238,7 +238,7 @@ class AgentRunner:
         is_busy = (
             any(self.attempts.values())
             or self._base_watch.is_busy
-            or self._is_trying_pins
+            or self._is_trying_chores
             or bool(self._slots_awaiting_answer)
         )
         is_finished = self._once and not (is_busy or answer.more)

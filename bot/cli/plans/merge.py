@@ -35,8 +35,8 @@ from bot.features.merging.arguments import (
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST, PIN_JOBS
-from bot.features.runs.pin_arguments import ListPinJobs
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.operations import CHORES, LIST
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 
@@ -184,7 +184,7 @@ def _follow_merge(
 ) -> MergeList:
     """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
     printed = set[str]()
-    try_pin_jobs = _prepare_pin_jobs(environment) if has_pins else None
+    try_chores = _prepare_chores(environment) if has_pins else None
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         for row in progress.request:
@@ -197,23 +197,25 @@ def _follow_merge(
         if sleep_guard.is_enabled:
             # A merge that waits for the user's release cannot go on.
             sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
-        if try_pin_jobs:
-            try_pin_jobs(progress)
+        if try_chores:
+            try_chores(progress)
         time.sleep(POLL_INTERVAL_SECONDS)
 
 
-def _prepare_pin_jobs(environment: Mapping[str, str]) -> Callable[[MergeList], None]:
-    """Return the function that tries the due pin jobs of a request on this machine."""
-    from bot.cli.agents.local_pins import LocalPinJobs  # noqa: PLC0415 the runner takes long to import
+def _prepare_chores(environment: Mapping[str, str]) -> Callable[[MergeList], None]:
+    """Return the function that tries the due chores of a request on this machine."""
+    from bot.cli.agents.local_chores import LocalChores  # noqa: PLC0415 the runner takes long to import
 
-    local_jobs = LocalPinJobs(environment, partial(print_safe_text, err=True))
+    local_chores = LocalChores(environment, partial(print_safe_text, err=True))
 
-    def try_pin_jobs(progress: MergeList) -> None:
+    def try_chores(progress: MergeList) -> None:
         requested = {row.item for row in progress.request}
-        jobs = call_as_operator(environment, PIN_JOBS, ListPinJobs())
-        asyncio.run(local_jobs.try_due([job for job in jobs if job.pull_request in requested]))
+        chores = call_as_operator(environment, CHORES, ListChores()).list_all()
+        asyncio.run(
+            local_chores.try_due([chore for chore in chores if chore.pull_request in requested])
+        )
 
-    return try_pin_jobs
+    return try_chores
 
 
 def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:

@@ -16,11 +16,11 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
+from bot.cli.up.chores import ChoreWorker
 from bot.cli.up.dashboard import restore_dashboard
 from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
-from bot.cli.up.pins import PinJobWorker
 from bot.cli.up.preflight import LazyMachine
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
@@ -37,7 +37,7 @@ from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
 _NEEDS_WORKER_NAME = "what needs you"
-_PINS_WORKER_NAME = "pins"
+_CHORES_WORKER_NAME = "chores"
 _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
@@ -84,7 +84,7 @@ async def _run_until_stopped(
         supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot, messenger))
         busy_profiles = {agent} if agent else set()
         supervisor.keep_running(
-            _PINS_WORKER_NAME, PinJobWorker(terminal.load_settings(), busy_profiles)
+            _CHORES_WORKER_NAME, ChoreWorker(terminal.load_settings(), busy_profiles)
         )
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
@@ -97,7 +97,7 @@ async def _run_until_stopped(
                 await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _PINS_WORKER_NAME)
+            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _CHORES_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
             await messenger.aclose()
 

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
-from bot.features.runs import pin_arguments
+from bot.features.runs import chore_arguments, pin_arguments
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -107,11 +107,11 @@ PRIVATE_DEPENDENCIES = Operation(
     effect=READS,
     right=RUNNER,
 )
-PIN_JOBS = Operation(
-    name="runs.pin_jobs",
-    params=pin_arguments.ListPinJobs,
-    result=tuple[pin_arguments.PinJob, ...],
-    handler=lambda bot: _get_run_service(bot).list_pin_jobs,
+CHORES = Operation(
+    name="runs.chores",
+    params=chore_arguments.ListChores,
+    result=chore_arguments.Chores,
+    handler=lambda bot: _get_run_service(bot).list_chores,
     effect=READS,
     right=RUNNER,
 )

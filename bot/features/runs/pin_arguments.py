@@ -3,11 +3,12 @@
 Runners import this module, so it must not import the state.
 """
 
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
 
 from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
+from bot.features.runs.chore import Chore
 from bot.vocabulary import PinKind, PinStage
 
 MAX_NAMED_DEPENDENCIES = 1_000
@@ -75,12 +76,6 @@ class PrivateDependency(Struct, frozen=True):
     id: int
 
 
-class ListPinJobs(Arguments, frozen=True):
-    """List the pull requests that must pass without their stand-ins now. The terminal may leave out ``profile``."""
-
-    profile: ProfileName = ""
-
-
 class PinJobLibrary(Struct, frozen=True, kw_only=True):
     """A library that stood in, and whose pull requests are no longer open."""
 
@@ -91,14 +86,9 @@ class PinJobLibrary(Struct, frozen=True, kw_only=True):
     """The version that a person has named, if any."""
 
 
-class PinJob(Struct, frozen=True, kw_only=True):
+class PinJob(Chore, frozen=True, kw_only=True):
     """A pull request that a runner of ``profile`` is to test without stand-ins, and whose pins it may move."""
 
-    pull_request: str
-    """The pull request, in the form ``owner/name#12``."""
-    repository: str
-    number: int
-    profile: str
     language: str
     head: str
     """The newest commit, as far as the bot has read."""
@@ -113,6 +103,14 @@ class PinJob(Struct, frozen=True, kw_only=True):
     """The commits that have passed without stand-ins."""
     is_awaited: bool
     """Whether a request to merge waits for the pull request."""
+
+    def renews(self, earlier: Self) -> bool:
+        """Return whether the job is for another commit than ``earlier``, or a person has asked for it again."""
+        is_same_work = (earlier.head, earlier.libraries) == (self.head, self.libraries)
+        return self.stage is PinStage.DUE and not (earlier.stage is PinStage.DUE and is_same_work)
+
+    def repeats(self, earlier: Self) -> bool:
+        return self.stage is earlier.stage and self.stage is not PinStage.RELEASE
 
 
 class PinTarget(Struct, frozen=True):

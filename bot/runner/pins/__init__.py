@@ -1,4 +1,4 @@
 """Tests a pull request without its stand-ins once their work is merged, and moves its pins if it needs that.
 
-No agent takes part. ``watcher.py`` says when a job is tried, ``job.py`` does it, and ``moving.py`` builds the commit.
+No agent takes part. ``job.py`` does one such chore, and ``moving.py`` builds the commit.
 """

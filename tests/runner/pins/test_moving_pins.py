@@ -4,11 +4,12 @@ import json
 
 import pytest
 
-from bot.cli.agents.local_pins import LocalPinJobs
+from bot.cli.agents.local_chores import LocalChores
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import NamedRelease
-from bot.features.runs.operations import PIN_JOBS, REPORT_PINS
-from bot.features.runs.pin_arguments import ListPinJobs, PassedTests, PinTarget, ReportPins
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.operations import CHORES, REPORT_PINS
+from bot.features.runs.pin_arguments import PassedTests, PinTarget, ReportPins
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step
@@ -124,7 +125,7 @@ async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):
         await plan.skip_minutes(1)
 
     assert "since `git push` fails" in (await plan.find_request_row()).note
-    [job] = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
+    [job] = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
     assert len(job.finished_commits) == 2, "either try may have reached GitHub after all"
 
 
@@ -167,7 +168,7 @@ async def test_rejected_library_starts_no_pin_job(submodule):
     plan.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 3))
     await plan.lab.stage.rest()
 
-    assert await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs()) == ()
+    assert (await plan.machine.parts.bot.call(CHORES, ListChores())).pins == ()
 
 
 @pytest.mark.long
@@ -180,7 +181,7 @@ async def test_pull_request_that_passes_with_its_old_pin_gets_no_commit(submodul
     await plan.run_once()
 
     assert plan.list_app_subjects() == ["Show the half"]
-    assert await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs()) == ()
+    assert (await plan.machine.parts.bot.call(CHORES, ListChores())).pins == ()
 
 
 @pytest.mark.long
@@ -259,7 +260,7 @@ async def test_tags_of_older_commits_pre_releases_and_other_packages_are_no_rele
 
     await plan.run_once()
 
-    [job] = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
+    [job] = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
     assert (job.stage, plan.list_app_subjects()) == ("release", ["Show the half"])
 
 
@@ -385,8 +386,8 @@ async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(releas
     write_files(tmp_path, {"ecos/profiles.yml": json.dumps({PROFILE: profile})})
     told = []
 
-    jobs = await plan.machine.parts.bot.call(PIN_JOBS, ListPinJobs())
-    await LocalPinJobs(environment, told.append).try_due(jobs)
+    jobs = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
+    await LocalChores(environment, told.append).try_due(jobs)
 
     assert told == []
     assert plan.list_app_subjects() == ["Show the half"]

@@ -15,9 +15,8 @@ from bot.errors import Outage
 from bot.lab.runs.lab import TOKEN
 from bot.lab.sandbox.faults import LateWrite, Rule, Status, TimeoutAfter
 from bot.lab.sandbox.routes import route_of
-from bot.runner import github, joint_description, unclear_writes
+from bot.runner import chores, github, joint_description, unclear_writes
 from bot.runner.git import clone
-from bot.runner.pins import watcher
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration
 
@@ -48,7 +47,7 @@ def shorten_pauses(monkeypatch):
         monkeypatch.setattr(module, "READ_PAUSES_SECONDS", (0,) * len(module.READ_PAUSES_SECONDS))
     monkeypatch.setattr(unclear_writes, "SETTLE_PAUSES_SECONDS", (0, 1.5 * LATE_SECONDS))
     monkeypatch.setattr(joint_description, "SECTION_WAITS_SECONDS", (0,))
-    monkeypatch.setattr(watcher, "MAX_PAUSE_SECONDS", 1)
+    monkeypatch.setattr(chores, "MAX_PAUSE_SECONDS", 1)
 
 
 @dataclass

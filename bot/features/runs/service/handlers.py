@@ -17,10 +17,12 @@ from bot.features.runs import arguments as types
 from bot.features.runs import pin_arguments, rules
 from bot.features.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.runs.branches import is_runner_branch
+from bot.features.runs.chore_arguments import Chores, ListChores
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.service import listing, pins, requesting
+from bot.features.runs.service.chores import list_chores
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
     find_interruption,
@@ -208,15 +210,13 @@ class RunService:
             await _build_agent_caller_for_dry_run(caller, params.profile), params
         )
 
-    async def list_pin_jobs(
-        self, caller: Caller, params: pin_arguments.ListPinJobs
-    ) -> tuple[pin_arguments.PinJob, ...]:
+    async def list_chores(self, caller: Caller, params: ListChores) -> Chores:
         if caller.grant == OPERATOR_GRANT and not params.profile:
-            return tuple(pins.list_pin_jobs(caller, ""))
+            return list_chores(caller, "")
         caller = await _build_agent_caller(caller, params.profile)
         # A runner makes this call also while it tests a base, and so asks for no work.
         self._starter.known_runners.note_sign_of_life(caller.holder.agent, None, caller.ports.now())
-        return tuple(pins.list_pin_jobs(caller, caller.holder.agent))
+        return list_chores(caller, caller.holder.agent)
 
     async def record_pin_report(self, caller: Caller, params: pin_arguments.ReportPins) -> bool:
         caller = await _build_agent_caller(caller, params.profile)

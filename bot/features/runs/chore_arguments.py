@@ -1,0 +1,23 @@
+"""Defines the list of the chores that wait for a runner. Runners import this module, so it must not import the state."""
+
+from msgspec import Struct
+
+from bot.api.arguments import Arguments
+from bot.features.runs.chore import Chore
+from bot.features.runs.pin_arguments import PinJob, ProfileName
+
+
+class ListChores(Arguments, frozen=True):
+    """List the jobs that need a runner but no agent. The terminal may leave out ``profile``."""
+
+    profile: ProfileName = ""
+
+
+class Chores(Struct, frozen=True, kw_only=True):
+    """The waiting chores. Each kind has a field, so that a runner ignores the kinds that it does not know."""
+
+    pins: tuple[PinJob, ...] = ()
+
+    def list_all(self) -> list[Chore]:
+        """List the chores in the order in which a runner tries them."""
+        return [*self.pins]

@@ -1,0 +1,15 @@
+"""Lists the jobs that need a runner but no agent."""
+
+from bot.api.caller import Caller
+from bot.features.runs.chore_arguments import Chores
+from bot.features.runs.service.pins import list_pin_jobs
+from bot.state.feature_tables.standing_back import is_standing_back
+
+
+def list_chores(caller: Caller, profile: str) -> Chores:
+    """Return the chores for the runners of ``profile``, or for all profiles if that is empty."""
+    if is_standing_back(caller.state):
+        return Chores()
+    return Chores(
+        pins=tuple(list_pin_jobs(caller, profile)),
+    )
