@@ -3,7 +3,13 @@
 from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
+    MergeNote,
+    MergeRequest,
+    MergeStage,
+    PinnedPull,
+)
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId
@@ -41,6 +47,20 @@ class MergeStepDue(FeatureInbound):
     """When ecos found that it is time to merge ``pull`` or to mark it as ready."""
     pin_commit: str = ""
     """The new head of ``pull``, if the step is to let the request cover that commit, which only moves pins."""
+    note: MergeNote | None = None
+    base_commit: str = ""
+    """The newest commit of the base, if it is time to merge ``pull``."""
+    merge_commit: str = ""
+
+
+@kind("merge-wait-changed")
+class MergeWaitChanged(FeatureInbound):
+    """Reports that ``pull`` of the request that was made for ``item`` at the time ``at`` waits for something else."""
+
+    item: IssueId
+    at: Instant
+    pull: IssueId
+    note: MergeNote | None
 
 
 @kind("merge-report-due")
@@ -74,6 +94,26 @@ class MergeEnded(Fact):
     item: IssueId
     pull: IssueId
     stage: MergeStage
+    note: MergeNote | None = None
+    merge_commit: str = ""
+
+
+@kind("merge-wait-noted")
+class MergeWaitNoted(Fact):
+    """Records what ``pull`` of the request for ``item`` waits for."""
+
+    item: IssueId
+    pull: IssueId
+    note: MergeNote | None
+
+
+@kind("merge-cleared")
+class MergeCleared(Fact):
+    """Records that ``pull`` of the request for ``item`` may be merged into the commit ``base_commit``."""
+
+    item: IssueId
+    pull: IssueId
+    base_commit: str
 
 
 @kind("merge-reported")
@@ -107,23 +147,34 @@ def _store_request(branch: State, fact: MergeRequested, index: Index, now: Insta
     MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, entry=index), index)
 
 
+def _find_waiting_pull(item: IssueId, pull: IssueId, state: State) -> PinnedPull | None:
+    request = MERGE_REQUESTS.of(state).get(item)
+    waiting = request.waiting_pulls if request else ()
+    return next((pinned for pinned in waiting if pinned.pull == pull), None)
+
+
 def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) -> None:
-    request = MERGE_REQUESTS.of(branch).get(fact.item)
-    if request is None:
-        return
-    for pinned in request.waiting_pulls:
-        if pinned.pull == fact.pull:
-            store_pinned_pull(branch, fact.item, replace(pinned, stage=fact.stage), index)
+    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
+        ended = replace(pinned, stage=fact.stage, note=fact.note, merge_commit=fact.merge_commit)
+        store_pinned_pull(branch, fact.item, ended, index)
+
+
+def _store_wait(branch: State, fact: MergeWaitNoted, index: Index, now: Instant) -> None:
+    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
+        store_pinned_pull(branch, fact.item, replace(pinned, note=fact.note), index)
+
+
+def _store_judged_base(branch: State, fact: MergeCleared, index: Index, now: Instant) -> None:
+    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
+        store_pinned_pull(branch, fact.item, replace(pinned, judged_base=fact.base_commit), index)
 
 
 def _store_head(branch: State, fact: MergeHeadMoved, index: Index, now: Instant) -> None:
-    request = MERGE_REQUESTS.of(branch).get(fact.item)
-    for pinned in request.waiting_pulls if request else ():
-        if pinned.pull == fact.pull:
-            # The checks of the new commit need time to appear. A draft is still to be marked as ready.
-            ready_at = now if pinned.ready_at else pinned.ready_at
-            moved = replace(pinned, head=fact.head, pins=(), ready_at=ready_at)
-            store_pinned_pull(branch, fact.item, moved, index)
+    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
+        # The checks of the new commit need time to appear. A draft is still to be marked as ready.
+        ready_at = now if pinned.ready_at else pinned.ready_at
+        moved = replace(pinned, head=fact.head, pins=(), ready_at=ready_at)
+        store_pinned_pull(branch, fact.item, moved, index)
 
 
 def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now: Instant) -> None:
@@ -134,6 +185,8 @@ def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now
 FOLDS = (
     FactFold(MergeRequested, _store_request),
     FactFold(MergeHeadMoved, _store_head),
+    FactFold(MergeWaitNoted, _store_wait),
+    FactFold(MergeCleared, _store_judged_base),
     FactFold(MergeEnded, _store_stage),
     FactFold(MergeReported, _mark_request_reported),
 )

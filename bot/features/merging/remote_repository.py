@@ -50,6 +50,7 @@ class MergeablePull(Pull):
     mergeable: bool | None = None
     """``None`` while GitHub is still computing it."""
     mergeable_state: str = "unknown"
+    merge_commit_sha: str | None = None
 
     @property
     def head_commit(self) -> str:
@@ -69,8 +70,13 @@ class _ProtectionSummary(GitHubShape):
     enabled: bool = True
 
 
+class _BranchCommit(GitHubShape):
+    sha: str
+
+
 class _Branch(GitHubShape):
     protected: bool
+    commit: _BranchCommit | None = None
     protection: _ProtectionSummary | None = None
 
     @property
@@ -108,6 +114,12 @@ class RemoteRepository:
             self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query
         )
         return reader.parse_answer(await self.send(call), list[Pull], "pull requests")
+
+    async def fetch_branch_tip(self, branch: str) -> str:
+        """Fetch the newest commit of ``branch``, or "" if GitHub does not show it. A pull request's ``base`` lags."""
+        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
+        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        return shown_branch.commit.sha if shown_branch and shown_branch.commit else ""
 
     async def fetch_parents(self, commit: str) -> list[str] | None:
         """Fetch the ids of the parents of ``commit``. Return ``None`` if GitHub does not show it."""

@@ -4,12 +4,15 @@ from collections.abc import Collection, Iterator
 
 from bot.features.merging.facts import (
     MergeCalled,
+    MergeCleared,
     MergeEnded,
     MergeHeadMoved,
     MergeReportDue,
     MergeReported,
     MergeRequested,
     MergeStepDue,
+    MergeWaitChanged,
+    MergeWaitNoted,
     find_pinned_pull,
 )
 from bot.features.merging.texts import MergeFinished
@@ -48,6 +51,9 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
             )
         case MergeStepDue():
             return _decide_step(inbound, situation.known)
+        case MergeWaitChanged(item, at, pull, note):
+            is_current = find_pinned_pull(item, at, pull, situation.known) is not None
+            return Decision((MergeWaitNoted(item, pull, note),) if is_current else ())
         case MergeReportDue(item):
             return _decide_report(item, situation)
         case _:
@@ -62,8 +68,12 @@ def _decide_step(due: MergeStepDue, state: State) -> Decision:
     if due.pin_commit:
         return Decision((MergeHeadMoved(due.item, due.pull, due.pin_commit),))
     if due.stage is MergeStage.WAITING:
-        return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),))
-    return Decision((MergeEnded(due.item, due.pull, due.stage),))
+        is_new_base = due.base_commit not in ("", pinned.judged_base)
+        cleared = (MergeCleared(due.item, due.pull, due.base_commit),) if is_new_base else ()
+        return Decision(
+            cleared, (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),)
+        )
+    return Decision((MergeEnded(due.item, due.pull, due.stage, due.note, due.merge_commit),))
 
 
 def _decide_report(item: IssueId, situation: Situation) -> Decision:

@@ -1,6 +1,6 @@
 """The replies about merging, and the descriptions of its log entries for `ecos why`."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from enum import StrEnum
 from typing import ClassVar
 
@@ -8,14 +8,16 @@ from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.listing import LeftOut
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
+from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, PinStage
 
@@ -75,6 +77,20 @@ class MergeFinished(Message):
     pulls: tuple[PinnedPull, ...]
 
 
+@dataclass(frozen=True, slots=True)
+class _NoteValues:
+    """What the macro of a ``MergeNote`` can show."""
+
+    pull: str
+    """The pull request, as it is written in a command."""
+    names: tuple[str, ...]
+    links: Markdown
+    """The note's items, as they are written in a sentence."""
+    refs: tuple[str, ...]
+    """The note's items that the reader may see, as they are written in a command."""
+    commit: str
+
+
 def describe_stage(
     pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
 ) -> Markdown:
@@ -82,6 +98,8 @@ def describe_stage(
 
     ``command`` is what this reader can run to see the dependencies.
     """
+    if pinned.note:
+        return explain_note(pinned.note, pinned.pull, audience, language)
     has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
     is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
     if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (
@@ -92,6 +110,23 @@ def describe_stage(
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
     return TEXTS[language].stage(stage=pinned.stage.value, command=command)
+
+
+def explain_note(
+    note: MergeNote, pull: IssueId, audience: Audience, language: Language
+) -> Markdown:
+    """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. Hidden items are not named."""
+    say = TEXTS[language]
+    visible = [item for item in note.items if audience.can_see_item(item)]
+    values = _NoteValues(
+        pull=str(get_issue_ref(audience.state, pull)),
+        names=note.names,
+        links=Markdown(", ").join(map(audience.render_item_link, visible)) or say.hidden_item(),
+        refs=tuple(str(get_issue_ref(audience.state, item)) for item in visible),
+        commit=note.commit[:7],
+    )
+    explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
+    return explain(note=values)
 
 
 def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> str:
@@ -218,6 +253,20 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         facts.MergeStepDue,
         lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step",
+    ),
+    LogDescription(
+        facts.MergeWaitChanged,
+        lambda wait, log: f"the merge of {log.format_item(wait.pull)} waits for something else",
+    ),
+    LogDescription(
+        facts.MergeWaitNoted,
+        lambda fact, log: (
+            f"the merge of {log.format_item(fact.pull)} waits: {fact.note.cause if fact.note else 'a moment'}"
+        ),
+    ),
+    LogDescription(
+        facts.MergeCleared,
+        lambda fact, log: f"{log.format_item(fact.pull)} may be merged into {fact.base_commit[:7]}",
     ),
     LogDescription(
         facts.MergeHeadMoved,

@@ -1,9 +1,24 @@
 """Polls the pull requests of each request to merge, until one of them can be merged or is stopped."""
 
 from bot.errors import Outage
-from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue
-from bot.features.merging.verdict import MergeCandidate, MergeStep, PinCommit, judge_candidate
-from bot.features.merging.write import is_merge_under_way
+from bot.features.merging.candidate import (
+    Hold,
+    MarkReady,
+    MergeCandidate,
+    Merged,
+    PinCommit,
+    ReadyToMerge,
+    Verdict,
+)
+from bot.features.merging.facts import (
+    REQUEST_LIFETIME,
+    MergeReportDue,
+    MergeStepDue,
+    MergeWaitChanged,
+)
+from bot.features.merging.verdict import judge_candidate
+from bot.features.merging.write import is_merge_under_way, list_pending_merges
+from bot.frozen import replace
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -11,6 +26,7 @@ from bot.record.payload import Received
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 
 MIN_POLL_INTERVAL_MS = 2_000
@@ -50,53 +66,68 @@ async def _advance_request(item: IssueId, context: WorkerContext) -> None:
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or context.is_upgrading or is_merge_under_way(item, state):
         return
-    step = (
-        await _find_next_step(item, request, context)
-        if request.waiting_pulls
-        else MergeReportDue(item)
+    if not request.waiting_pulls:
+        await _log_step(MergeReportDue(item), context)
+    elif not _is_other_merge_under_way(request, state):
+        await _judge_waiting_pulls(item, request, context)
+
+
+def _is_other_merge_under_way(request: MergeRequest, state: State) -> bool:
+    """Return whether ecos is merging in a repository of ``request``, which would outdate any verdict about it."""
+    repos = {pinned.pull.repo for pinned in request.pulls}
+    return any(
+        action.item.repo in repos and not action.is_draft for action in list_pending_merges(state)
     )
-    if step is not None:
-        cause = f"merge:{item.repo}/{item.number}@{context.state.applied}"
-        await context.propose(Received(step), cause)
-        await context.wait_for_decision(cause)
 
 
-async def _find_next_step(
+async def _log_step(
+    step: MergeStepDue | MergeWaitChanged | MergeReportDue, context: WorkerContext
+) -> None:
+    cause = f"merge:{step.item.repo}/{step.item.number}@{context.state.applied}"
+    await context.propose(Received(step), cause)
+    await context.wait_for_decision(cause)
+
+
+async def _judge_waiting_pulls(
     item: IssueId, request: MergeRequest, context: WorkerContext
-) -> MergeStepDue | None:
-    """Judge the waiting pull requests in order, and return the step for the first one that need not wait.
-    Raises Outage.
+) -> None:
+    """Judge the waiting pull requests in order, and log the step of the first one that need not wait.
+
+    For those before it, log what they wait for if that has changed. Raises Outage.
     """
     state = context.state
     # Only the other ledger would know of a cancellation.
     is_inherited = request.entry <= context.copied_upto or is_standing_back(state)
     is_over = is_inherited or context.now >= request.at + REQUEST_LIFETIME
     if not (is_over or _has_caught_up(item, request, context)):
-        return None
+        return
     audience = Audience(state, context.words, context.pages, None, context.now)
     for pinned in request.waiting_pulls:
         verdict = await judge_candidate(
             MergeCandidate(request, pinned, audience, context.now), context.send
         )
-        if is_inherited and verdict is not MergeStage.MERGED:
-            verdict = MergeStage.MOVED
-        if isinstance(verdict, MergeStage):
-            return MergeStepDue(item, request.at, pinned.pull, verdict)
-        if isinstance(verdict, PinCommit):
-            return MergeStepDue(
-                item, request.at, pinned.pull, MergeStage.WAITING, pin_commit=verdict.commit
-            )
-        if verdict is not MergeStep.WAIT:
-            is_draft = verdict is MergeStep.MARK_READY
-            return MergeStepDue(
-                item=item,
-                at=request.at,
-                pull=pinned.pull,
-                stage=MergeStage.WAITING,
-                is_draft=is_draft,
-                judged_at=context.now,
-            )
-    return None
+        if is_inherited and not isinstance(verdict, Merged):
+            verdict = Hold(MergeStage.MOVED)
+        if not (isinstance(verdict, Hold) and verdict.is_wait):
+            step = MergeStepDue(item, request.at, pinned.pull, MergeStage.WAITING)
+            await _log_step(_add_verdict(step, verdict, context.now), context)
+            return
+        if verdict.note != pinned.note:
+            await _log_step(MergeWaitChanged(item, request.at, pinned.pull, verdict.note), context)
+
+
+def _add_verdict(step: MergeStepDue, verdict: Verdict, now: Instant) -> MergeStepDue:
+    match verdict:
+        case Hold(stage, note):
+            return replace(step, stage=stage, note=note)
+        case Merged(commit):
+            return replace(step, stage=MergeStage.MERGED, merge_commit=commit)
+        case PinCommit(commit):
+            return replace(step, pin_commit=commit)
+        case MarkReady():
+            return replace(step, is_draft=True, judged_at=now)
+        case ReadyToMerge(base_commit):
+            return replace(step, base_commit=base_commit, judged_at=now)
 
 
 def _has_caught_up(item: IssueId, request: MergeRequest, context: WorkerContext) -> bool:

@@ -9,9 +9,17 @@ https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
 import dataclasses
 
 from bot.errors import Outage
+from bot.features.merging.candidate import (
+    Hold,
+    MarkReady,
+    MergeCandidate,
+    Merged,
+    PinCommit,
+    ReadyToMerge,
+)
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.remote_repository import RemoteRepository
-from bot.features.merging.verdict import MergeCandidate, MergeStep, PinCommit, judge_candidate
+from bot.features.merging.verdict import judge_candidate
 from bot.frozen import replace
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import build_repository_path
@@ -39,7 +47,7 @@ from bot.record.detail import Details, FeatureDetail
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -73,14 +81,19 @@ class MergeOutcome(FeatureDetail):
     """Records the stage in which a write left its pull request, such as merged or in conflict."""
 
     stage: MergeStage
+    note: MergeNote | None = None
+    merge_commit: str = ""
+
+
+def list_pending_merges(state: State) -> list[MergePull]:
+    """List the writes of all requests to merge that are still in the outbox."""
+    actions = (pending.action for pending in state.outbox.values())
+    return [action for action in actions if isinstance(action, MergePull)]
 
 
 def is_merge_under_way(requested_item: IssueId, state: State) -> bool:
     """Return whether a write of the request to merge ``requested_item`` is still in the outbox."""
-    actions = (pending.action for pending in state.outbox.values())
-    return any(
-        isinstance(action, MergePull) and action.asked == requested_item for action in actions
-    )
+    return any(action.asked == requested_item for action in list_pending_merges(state))
 
 
 def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) -> WriteTask:
@@ -123,14 +136,18 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         return postpone_or_give_up(
             task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False)
         )
-    if isinstance(verdict, MergeStage):
-        return _finish_with_stage(verdict)
+    if isinstance(verdict, Merged):
+        return _finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=verdict.commit))
+    if isinstance(verdict, Hold) and not verdict.is_wait:
+        return _finish_with(MergeOutcome(verdict.stage, verdict.note))
     if isinstance(verdict, PinCommit):  # The watcher takes that step first.
         return WritePerformed(status=0, already=True)
-    if action.is_draft and verdict is not MergeStep.MARK_READY:
+    if action.is_draft and verdict != MarkReady():
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)
-    if call is None or not (action.is_draft or verdict is MergeStep.MERGE):
+    if call is None or not (
+        action.is_draft or verdict == ReadyToMerge(candidate.pinned.judged_base)
+    ):
         return WritePerformed(status=0, already=True)
     if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
         return WritePerformed(status=0, already=True)
@@ -190,7 +207,8 @@ async def _send_merge(task: WriteTask, call: Call) -> WriteResult:
         return _finish_with_stage(MergeStage.NEW_COMMIT, 409)
     response = classify_outcome(call, raw_response, task.tries.failure_count)
     if isinstance(response, CallSuccess):
-        details = Details(MergeOutcome(MergeStage.MERGED))
+        commit = str((response.body or {}).get("sha") or "")
+        details = Details(MergeOutcome(MergeStage.MERGED, merge_commit=commit))
         return WritePerformed(response.status, request_id=response.request_id, details=details)
     if isinstance(response, RetryLater):
         # A merge without an answer may still take effect, so the next look waits for that.
@@ -205,7 +223,9 @@ async def _send_merge(task: WriteTask, call: Call) -> WriteResult:
     if isinstance(merge_status, RetryLater):
         return postpone_or_give_up(task, merge_status)
     if isinstance(merge_status, CallSuccess):
-        return _finish_with_stage(MergeStage.MERGED)
+        return WritePerformed(
+            status=0, already=True
+        )  # The next look finds the merge and its commit.
     has_conflict = "conflict" in response.reason.lower()
     return _finish_with_stage(
         MergeStage.CONFLICT if has_conflict else MergeStage.REFUSED, response.status
@@ -213,7 +233,11 @@ async def _send_merge(task: WriteTask, call: Call) -> WriteResult:
 
 
 def _finish_with_stage(stage: MergeStage, status: int = 0) -> WritePerformed:
-    return WritePerformed(status, already=True, details=Details(MergeOutcome(stage)))
+    return _finish_with(MergeOutcome(stage), status)
+
+
+def _finish_with(outcome: MergeOutcome, status: int = 0) -> WritePerformed:
+    return WritePerformed(status, already=True, details=Details(outcome))
 
 
 def _record_outcome(
@@ -227,7 +251,10 @@ def _record_outcome(
     if pinned is None:
         return
     if outcome is not None:  # Also after a cancellation, which may have come too late.
-        store_pinned_pull(branch, action.asked, replace(pinned, stage=outcome.stage), index)
+        ended = replace(
+            pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit
+        )
+        store_pinned_pull(branch, action.asked, ended, index)
     elif action.is_draft and done.status:  # Without a status, it is still a draft.
         store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
 
@@ -235,7 +262,10 @@ def _record_outcome(
 def _record_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
     pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
     if pinned is not None and pinned.stage is MergeStage.WAITING:
-        store_pinned_pull(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED), index)
+        note = MergeNote(MergeCause.GITHUB_REFUSED, (reason,))
+        store_pinned_pull(
+            branch, action.asked, replace(pinned, stage=MergeStage.REFUSED, note=note), index
+        )
 
 
 def _describe_action(action: MergePull, log: LogFormatter) -> str:

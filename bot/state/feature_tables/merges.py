@@ -38,6 +38,24 @@ class MergeStage(StrEnum):
     TURNED_OFF = "turned-off"
 
 
+class MergeCause(StrEnum):
+    """Why a pull request waits or has stopped, more exactly than its stage says."""
+
+    TURN = "turn"
+    GITHUB_REFUSED = "github-refused"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeNote:
+    """The reason for which a pull request waits or has stopped, with all that its message names."""
+
+    cause: MergeCause
+    names: tuple[str, ...] = ()
+    """Words that others wrote, such as the names of checks or GitHub's reason."""
+    items: tuple[IssueId, ...] = ()
+    commit: str = ""
+
+
 @dataclass(frozen=True, slots=True)
 class LibraryPin:
     """The package through which a pull request's repository pins the library ``repo``."""
@@ -66,6 +84,11 @@ class PinnedPull:
     """Whether ``base`` is not the default branch, so that the merge finishes no work."""
     pins: tuple[LibraryPin, ...] = ()
     """The pins that the requester was told of. The request also covers one commit that moves only these."""
+    note: MergeNote | None = None
+    judged_base: str = ""
+    """The newest commit of ``base`` at ecos's last read before it sent the merge."""
+    merge_commit: str = ""
+    """The commit that the merge left on ``base``."""
 
     @property
     def has_stopped(self) -> bool:
@@ -129,5 +152,5 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
     if pinned.stage is MergeStage.CANCELLED:
         return None
     if pinned.has_stopped and state.heads.get(pull, pinned.head) != pinned.head:
-        pinned = replace(pinned, stage=MergeStage.NEW_COMMIT)
+        pinned = replace(pinned, stage=MergeStage.NEW_COMMIT, note=None)
     return request, pinned

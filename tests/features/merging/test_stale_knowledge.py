@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.merging.arguments import ListMerge, RequestMerge
-from bot.features.merging.verdict import CHECKS_GRACE_PERIOD
+from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
