@@ -8,6 +8,7 @@ from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.repo_settings import should_close_issues
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
@@ -56,7 +57,8 @@ def determine_how_pull_closes_issues(
 
     These are the issues that the description of ``pull`` closes, those whose claim holder named ``pull`` in
     ``done``, and those that joined ``pull`` in a joint run. The result is empty while the branches of
-    ``pull`` are unknown. Statements that an earlier version of ecos read are left out.
+    ``pull`` are unknown. Statements that an earlier version of ecos read are left out, and so are issues
+    whose work was taken out.
     """
     state = work.state
     branches = BRANCHES.of(state).get(pull)
@@ -91,6 +93,7 @@ def determine_how_pull_closes_issues(
         issue: closer
         for issue, closer in closers.items()
         if state.links[Link(pull, Relation.CLOSES, issue)].is_in_effect
+        and not is_work_removed(issue, pull, state)
     }
     for issue in list_pull_members(pull, state):
         if _is_visible_open_issue(issue, work):
@@ -108,12 +111,11 @@ def list_issues_pull_is_said_to_close(pull: IssueId, graph: Graph) -> list[Issue
     """
     neighbours = graph.get_neighbours(pull)
     unconfirmed_links = (link for link in neighbours.unconfirmed if link.source == pull)
-    return sorted(
-        {
-            *neighbours.closes,
-            *(link.target for link in unconfirmed_links if link.relation is Relation.CLOSES),
-        }
-    )
+    issues = {
+        *neighbours.closes,
+        *(link.target for link in unconfirmed_links if link.relation is Relation.CLOSES),
+    }
+    return sorted(issue for issue in issues if not is_work_removed(issue, pull, graph.state))
 
 
 def determine_closer_without_github_keyword(

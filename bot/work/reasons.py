@@ -42,6 +42,8 @@ class ReasonKind(StrEnum):
     STOPPED = "stopped"
     PULL_CLOSED = "pull-closed"
     """The pull request of the issue's joint run was closed. Another issue of that run has the question about it."""
+    WORK_REMOVED = "work-removed"
+    """The issue's work was taken out of its pull request."""
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -86,6 +88,7 @@ STATUS_BY_REASON = {
     ReasonKind.GIVEN_BACK: Status.ON_HOLD,
     ReasonKind.STOPPED: Status.ON_HOLD,
     ReasonKind.PULL_CLOSED: Status.ON_HOLD,
+    ReasonKind.WORK_REMOVED: Status.ON_HOLD,
     ReasonKind.LABEL: Status.ON_HOLD,
     ReasonKind.DUPLICATE: Status.ON_HOLD,
     ReasonKind.PARENT_DROPPED: Status.ON_HOLD,

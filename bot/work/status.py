@@ -10,7 +10,7 @@ from bot.record.link import Origin
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
-from bot.state.feature_tables.claims import ClaimStage, get_stored_marks
+from bot.state.feature_tables.claims import ClaimStage, find_pull_that_lost_work, get_stored_marks
 from bot.state.feature_tables.holds import (
     find_open_question,
     find_unconfirmed_no_change,
@@ -23,6 +23,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
 )
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
+from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
@@ -143,7 +144,8 @@ class WorkModel(DependencyGraph):
         """Return the unmet dependencies of ``item`` if it is open, taking joint runs into account.
 
         An issue that is running in a joint run, or has joined one, does not wait for other work that has
-        joined that run.
+        joined that run. Once it has joined, it does not wait for work that was taken out either, so that it
+        can be tested without it.
         """
         blockers = super().find_blockers(item)
         if not blockers:
@@ -156,6 +158,17 @@ class WorkModel(DependencyGraph):
             blocker
             for blocker in blockers
             if not self.is_work_on_joint_run_branches(blocker.item, plan)
+            and not (member and member.pull and self._lacks_only_removed_work(blocker.item, plan))
+        )
+
+    def _lacks_only_removed_work(self, item: IssueId, plan: IssueId) -> bool:
+        """Return whether ``item`` and all that it needs joined the run of ``plan``, even if some was taken out."""
+        needs = find_reachable(item, self._list_unmet_dependencies_and_open_child_work)
+        return all(
+            self._is_on_joint_branch(needed, plan)
+            or needed in REMOVED_WORK.of(self.state)
+            or self._is_sub_plan_without_own_tasks(needed)
+            for needed in chain((item,), needs)
         )
 
     def is_work_on_joint_run_branches(self, item: IssueId, plan: IssueId) -> bool:
@@ -383,6 +396,8 @@ class WorkModel(DependencyGraph):
             yield StatusReason(ReasonKind.STOPPED, (plan,))
         if questioned_issue := self._find_joint_run_issue_to_restart_first(item):
             yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
+        if pull := find_pull_that_lost_work(item, self.state):
+            yield StatusReason(ReasonKind.WORK_REMOVED, (pull,))
         yield from (
             StatusReason(ReasonKind.LABEL, label=label) for label in self._find_hold_labels(item)
         )
@@ -542,6 +557,8 @@ class WorkModel(DependencyGraph):
                 *(link.source for link in unconfirmed_links if link.target == item),
             }
         ):
+            if is_work_removed(item, pull, self.state):
+                continue
             snapshot = self.state.items.get(pull)
             still_counts = (
                 pull in neighbours.closed_by or self.count_idle_days(pull) < OUTSIDER_PULL_IDLE_DAYS
@@ -557,6 +574,7 @@ class WorkModel(DependencyGraph):
         """
         neighbours = self.get_neighbours(item)
         pulls = neighbours.implemented_by.keys() - neighbours.closed_by.keys()
+        pulls = {pull for pull in pulls if not is_work_removed(item, pull, self.state)}
         return tuple(sorted(pull for pull in pulls if pull != claimed_pull and self.is_open(pull)))
 
     def _find_merged_implementations(self, issue: IssueId) -> tuple[IssueId, ...]:
@@ -572,7 +590,11 @@ class WorkModel(DependencyGraph):
             return ()
         opened_at = state.since.get(issue, 0)
         snapshots = filter(None, map(state.items.get, pulls))
-        merged = (pull.id for pull in snapshots if pull.state is ItemState.MERGED)
+        merged = (
+            pull.id
+            for pull in snapshots
+            if pull.state is ItemState.MERGED and not is_work_removed(issue, pull.id, state)
+        )
         return tuple(sorted(pull for pull in merged if state.since.get(pull, 0) >= opened_at))
 
     def count_idle_days(self, item: IssueId) -> int:

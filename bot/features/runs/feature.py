@@ -13,6 +13,7 @@ from bot.features.runs import (
     texts,
 )
 from bot.features.runs.push_watcher import PushWatcher
+from bot.features.runs.removals import facts as removal_facts
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
@@ -20,12 +21,20 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 AGENT_RUNS_FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, *joint_facts.FOLDS, *pin_facts.FOLDS, *push_facts.FOLDS, requests.FOLD),
+    folds=(
+        *facts.FOLDS,
+        *joint_facts.FOLDS,
+        *pin_facts.FOLDS,
+        *push_facts.FOLDS,
+        *removal_facts.FOLDS,
+        requests.FOLD,
+    ),
     tables=(
         AGENT_RUNS,
         PROFILE_ACCOUNTS,
@@ -36,6 +45,7 @@ AGENT_RUNS_FEATURE = Feature(
         PULL_TESTS,
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
+        REMOVED_WORK,
     ),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=(
@@ -44,6 +54,7 @@ AGENT_RUNS_FEATURE = Feature(
         *joint_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
+        *removal_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,

@@ -17,6 +17,7 @@ from bot.features.runs.joint_facts import (
     TogetherChosen,
     WorkDelivered,
 )
+from bot.features.runs.removals.facts import WorkRestored
 from bot.features.runs.turn import TurnCause
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -35,6 +36,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
     list_run_members,
 )
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import RepairReason, Request, get_repair_state
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
@@ -190,6 +192,9 @@ def decide_member_end(
         return
     if call.delivery:
         yield WorkDelivered(issue, call.delivery)
+    removed = REMOVED_WORK.of(state).get(issue)
+    if removed and removed.is_released and removed.pull == pull:
+        yield WorkRestored(issue, pull)
     if member is None:
         return
     if is_joining:
@@ -198,11 +203,11 @@ def decide_member_end(
         if member.needs_retest:
             yield build_retest_request(pull, str(call.token), state, now)
     if is_joining or call.delivery:
-        yield from _request_tests_of_dependents(issue, pull, call, state, now)
+        yield from request_tests_of_dependents(issue, pull, str(call.token), state, now)
 
 
-def _request_tests_of_dependents(
-    pushed_issue: IssueId, pushed_pull: IssueId, call: EndCalled, state: State, now: Instant
+def request_tests_of_dependents(
+    pushed_issue: IssueId, pushed_pull: IssueId, cause: str, state: State, now: Instant
 ) -> Iterator[Fact]:
     """Yield the facts that ask for new tests of all work that builds on ``pushed_pull``, directly or indirectly."""
     plan = JOINT_RUN_MEMBERS.of(state)[pushed_issue].plan
@@ -230,7 +235,7 @@ def _request_tests_of_dependents(
         if updated_member != member:
             yield MemberChanged(issue, updated_member)
     for pull in sorted(pulls):
-        yield build_retest_request(pull, str(call.token), state, now)
+        yield build_retest_request(pull, cause, state, now)
 
 
 def _was_said_to_need_no_change(issue: IssueId, state: State) -> bool:

@@ -77,6 +77,8 @@ class TurnCause(StrEnum):
     DROP_PROPOSED = "not-planned"
     GIVEN_BACK = "given-back"
     STOPPED = "stopped"
+    WORK_REMOVED = "work-removed"
+    """The issue's work was taken out of its pull request."""
     MANUAL_STEP = "manual-step"
     DROPPED = "dropped"
     CYCLE = "cycle"

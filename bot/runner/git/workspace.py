@@ -619,7 +619,7 @@ class Workspace:
         record = self._record
         parents = record.parents
         if self._joint_branch:
-            message = add_issue_trailer(message, self.ref.number, closes=not self._is_repair)
+            message = add_issue_trailer(message, self.ref.number)
             if self.merges_base and changes.edited and not record.had_conflicts:
                 subject = f"Merge branch '{self.base}'"
                 parents = (

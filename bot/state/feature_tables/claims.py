@@ -10,6 +10,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
+from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.state.visibility import may_readers_know_if_reachable
@@ -241,12 +242,27 @@ def find_merged_closing_pull(item: IssueId, state: State) -> ItemSnapshot | None
 
 
 def find_closing_items(item: IssueId, state: State) -> Iterator[IssueId]:
-    """Yield the items that have a confirmed "closes" link to ``item``, as far as its readers may know of them."""
+    """Yield the items that have a confirmed "closes" link to ``item``, as far as its readers may know of them.
+
+    A pull request that has lost the item's work is not among them, whatever its description says.
+    """
     for link in state.links_of.get(item, ()):
         if link.relation is Relation.CLOSES and link.target == item:
             is_visible = may_readers_know_if_reachable(state, link.source.repo, item.repo)
-            if is_visible and state.links[link].is_confirmed:
+            has_lost_work = is_work_removed(item, link.source, state)
+            if is_visible and state.links[link].is_confirmed and not has_lost_work:
                 yield link.source
+
+
+def find_pull_that_lost_work(issue: IssueId, state: State) -> IssueId | None:
+    """Return the pull request that the work on ``issue`` was taken out of, until a person says how to go on.
+
+    They do so with a release, a claim, or another pull request.
+    """
+    removed = REMOVED_WORK.of(state).get(issue)
+    if removed is None or removed.is_released or find_closing_pull(issue, state):
+        return None
+    return removed.pull
 
 
 def is_declared_by_done(link: Link, state: State) -> bool:
@@ -279,8 +295,11 @@ def list_issues_closed_instead(pull: IssueId, item: IssueId, state: State) -> li
 
 
 def list_issues_closed_by(pull: IssueId, state: State) -> list[IssueId]:
-    """List the items to which ``pull`` has a "closes" link, confirmed or not."""
+    """List the items to which ``pull`` has a "closes" link, confirmed or not, unless it has lost their work."""
     links = state.links_of.get(pull, ())
     return [
-        link.target for link in links if link.relation is Relation.CLOSES and link.source == pull
+        link.target
+        for link in links
+        if link.relation is Relation.CLOSES and link.source == pull
+        if not is_work_removed(link.target, pull, state)
     ]

@@ -109,6 +109,8 @@ class TurnFinder:
                 return self._find_waiting_turn(item, kinds)
             case ReasonKind.QUESTION if find_unconfirmed_no_change(item, self._state):
                 return Turn(item, TurnCause.NO_CHANGE)
+            case ReasonKind.WORK_REMOVED:
+                return Turn(item, TurnCause.WORK_REMOVED, reasons[0].items[0])
             case ReasonKind.OPEN_PULL:
                 return Turn(item, find_pull_cause(item, self.work), item)
             case ReasonKind.HAS_PULL | ReasonKind.IMPLEMENTED:

@@ -1,0 +1,86 @@
+"""Reads from the messages of a branch's commits which issues have work on it. The runner and the bot share this."""
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+
+from bot.frozen import dataclass
+
+ISSUE_TRAILER = "Ecos-Issue"
+DROP_TRAILER = "Ecos-Dropped"
+_REVERTED_COMMIT = re.compile(r"^This reverts commit ([0-9a-f]{7,64})\b", re.MULTILINE)
+
+
+@dataclass(frozen=True, slots=True)
+class BranchCommit:
+    sha: str
+    message: str
+
+    @property
+    def subject(self) -> str:
+        return self.message.partition("\n")[0].strip()
+
+    @property
+    def body(self) -> str:
+        """The message without its subject, which may be an issue's title and so states nothing."""
+        return self.message.partition("\n")[2]
+
+    def list_issues(self, trailer: str = ISSUE_TRAILER) -> list[int]:
+        """List the issues that ``trailer`` names. A squash leaves trailers in the middle of a message."""
+        pattern = rf"^[ \t]*{trailer}: *#?([0-9]{{1,9}})\s*$"
+        return [*dict.fromkeys(map(int, re.findall(pattern, self.body, re.MULTILINE)))]
+
+
+def find_issue_commits(
+    commits: Sequence[BranchCommit], removed: Collection[str] = ()
+) -> dict[int, list[str]]:
+    """Map each issue that has work among ``commits`` to its commits that are in effect. All is oldest first.
+
+    An issue's work stands and falls with its first commit, since later ones only repair it. A revert of a
+    revert brings it back. ``removed`` has commits that are known to be undone, although no message says so.
+    """
+    targets = _map_reverts_to_targets(commits)
+    first_commits: dict[int, set[str]] = {}
+    for position, commit in enumerate(commits):
+        for issue in commit.list_issues():
+            earlier = first_commits.setdefault(issue, set())
+            if not earlier or earlier <= {*_find_undone(commits[:position], targets), *removed}:
+                earlier.add(commit.sha)
+    undone = {*_find_undone(commits, targets), *removed}
+    commits_by_issue: dict[int, list[str]] = {}
+    for commit in commits:
+        for issue in commit.list_issues():
+            if commit.sha not in undone and first_commits[issue] - undone:
+                commits_by_issue.setdefault(issue, []).append(commit.sha)
+    return commits_by_issue
+
+
+def _find_undone(commits: Sequence[BranchCommit], targets: Mapping[str, Iterable[str]]) -> set[str]:
+    """Find the commits that have a revert which is not reverted itself."""
+    undone = set[str]()
+    for commit in reversed(commits):
+        if commit.sha not in undone:
+            undone.update(targets[commit.sha])
+    return undone
+
+
+def _map_reverts_to_targets(commits: Sequence[BranchCommit]) -> dict[str, list[str]]:
+    return {
+        commit.sha: _list_reverted_commits(commit, commits[:position])
+        for position, commit in enumerate(commits)
+    }
+
+
+def _list_reverted_commits(commit: BranchCommit, earlier: Sequence[BranchCommit]) -> list[str]:
+    if dropped := set(commit.list_issues(DROP_TRAILER)):
+        return [other.sha for other in earlier if dropped.intersection(other.list_issues())]
+    named = tuple(_REVERTED_COMMIT.findall(commit.body))
+    targets = [other.sha for other in earlier if other.sha.startswith(named)]
+    if targets or not named:
+        return targets
+    # A rebase changes the ids of commits, but not those in messages.
+    return [other.sha for other in earlier if commit.subject in _list_revert_subjects(other)][-1:]
+
+
+def _list_revert_subjects(commit: BranchCommit) -> tuple[str, str]:
+    """List the subjects that git gives a revert of ``commit``. Since 2.43, it "reapplies" a reverted commit."""
+    return f'Revert "{commit.subject}"', f"Reapply {commit.subject.removeprefix('Revert ')}"
