@@ -7,6 +7,12 @@ from bot.features.checks.plan import SHORT_SHA_LENGTH
 from bot.features.checks.review import Json
 from bot.state.feature_tables.merges import MergeStage
 
+_FLAW_SENTENCES = {
+    "changes_requested": "Changes are requested.",
+    "has_conflict": "It has a conflict with its base.",
+    "needs_retest": "It is to be tested again, since what it builds on has changed.",
+}
+
 
 def show_review(review: Json) -> None:
     """Print the review of a plan that ``describe_review`` built: each pull request, and the work that is missing."""
@@ -54,8 +60,7 @@ def _describe_pull(pull: Json) -> Iterator[str]:
         repository = pull["item"]["url"].rsplit("/", 2)[0]
         address = f"{repository}/pull/{pull['item']['number']}/commits"
         yield f"  It has commits that no runner tested. Read them: {address}"
-    if pull["changes_requested"]:
-        yield "  Changes are requested."
+    yield from (f"  {words}" for flaw, words in _FLAW_SENTENCES.items() if pull[flaw])
     for issue in pull["issues"]:
         yield f"  {_format_item(issue['item'])}"
         for criterion in issue["criteria"]:

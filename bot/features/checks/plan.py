@@ -10,6 +10,8 @@ from bot.features.checks.rendering import (
     describe_dependency_state,
     find_head_commit,
 )
+from bot.features.merging.selection import preview_merge
+from bot.features.merging.texts import explain_merging_alone
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -19,7 +21,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
+from bot.orchestrator.say.merge_ordering import MergeStep, is_pull
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
@@ -70,7 +72,8 @@ PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
 
 def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    order = compute_merge_order_around(message.item, audience)
+    preview = preview_merge(message.item, audience)
+    order = preview.order
     name = audience.render_item_link(message.item)
     if not (order.free or order.stopped):
         return str(say.plan_empty(name=name))
@@ -78,7 +81,11 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         f"{position}. {_render_merge_step(step, audience, free=True)}"
         for position, step in enumerate(order.free, 1)
     ]
-    stopped_lines = [f"- {_render_merge_step(step, audience)}" for step in order.stopped]
+    stopped_lines = []
+    for step in order.stopped:
+        why = preview.alone.get(step.item)
+        remark = f" · {explain_merging_alone(why, audience.language)}" if why else ""
+        stopped_lines.append(f"- {_render_merge_step(step, audience)}{remark}")
     parts = (
         say.plan_head(name=name) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),

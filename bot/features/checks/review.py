@@ -7,13 +7,14 @@ from typing import Any
 
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.texts import describe_stage
+from bot.features.merging.selection import MergePreview, list_pulls_in_cycle, preview_merge
+from bot.features.merging.texts import describe_stage, explain_cycle, explain_merging_alone
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.texts import describe_turn
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
-from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around
+from bot.orchestrator.say.merge_ordering import MergeStep
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
@@ -29,6 +30,7 @@ from bot.state.feature_tables.pull_tests import (
     list_stand_ins,
 )
 from bot.state.feature_tables.repairs import (
+    RepairReason,
     find_issue_for_repair,
     is_agent_pull,
     list_open_repair_requests,
@@ -47,10 +49,10 @@ Json = dict[str, Any]
 
 def describe_review(plan: IssueId, audience: Audience, language: Language, live: LiveFacts) -> Json:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers, as JSON data."""
-    order = compute_merge_order_around(plan, audience)
-    pulls = [_describe_pull(step, audience, language, is_stopped=False) for step in order.free]
-    pulls += [_describe_pull(step, audience, language, is_stopped=True) for step in order.stopped]
-    covered = {step.item for step in (*order.free, *order.stopped)}
+    preview = preview_merge(plan, audience)
+    steps = (*preview.order.free, *preview.order.stopped)
+    pulls = [_describe_pull(step, preview, audience, language) for step in steps]
+    covered = {step.item for step in steps}
     covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     work = audience.work
     missing = [
@@ -69,13 +71,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language, live:
         "done": compute_progress(plan, work).done,
         "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
-        "decisions": [
-            {"item": issue["item"], "commit": delivery["commit"], "agent_decision": decision}
-            for pull in pulls
-            for issue in pull["issues"]
-            for delivery in issue["deliveries"]
-            for decision in delivery["agent_decisions"]
-        ],
+        "decisions": _list_decisions(pulls),
         "unchanged": [
             {
                 "item": audience.describe_as_json(issue),
@@ -96,18 +92,40 @@ def describe_review(plan: IssueId, audience: Audience, language: Language, live:
     }
 
 
-def _describe_pull(
-    step: MergeStep, audience: Audience, language: Language, *, is_stopped: bool
-) -> Json:
-    """Return the review data of one pull request: its author, checks, dependencies and issues.
+def _list_decisions(pulls: list[Json]) -> list[Json]:
+    """List the agents' decisions for each issue. One that a repair repeats is listed once, with its first commit."""
+    rows: dict[tuple[str, str], Json] = {}
+    issues = (issue for pull in pulls for issue in pull["issues"])
+    for issue in issues:
+        item = issue["item"]
+        for delivery in issue["deliveries"]:
+            for decision in delivery["agent_decisions"]:
+                row = {"item": item, "commit": delivery["commit"], "agent_decision": decision}
+                rows.setdefault((item["url"], decision), row)
+    return list(rows.values())
 
-    ``is_stopped`` says that merging the pull requests before it is not enough to let it merge.
-    """
+
+def _explain_omission(
+    pull: IssueId, preview: MergePreview, audience: Audience, language: Language
+) -> str | None:
+    """Say why a merge leaves ``pull`` out, unless the list of its dependencies says it all."""
+    if why := preview.alone.get(pull):
+        return strip_markdown(explain_merging_alone(why, language))
+    if cycle := list_pulls_in_cycle(pull, preview.order, audience):
+        return strip_markdown(explain_cycle(cycle, audience, language))
+    return None
+
+
+def _describe_pull(
+    step: MergeStep, preview: MergePreview, audience: Audience, language: Language
+) -> Json:
+    """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
     state = audience.state
     ci_runs = list_head_runs(pull, state)
     branches = BRANCHES.of(state).get(pull)
     head = find_head_commit(pull, state)
+    flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
     delivered = _list_delivered_commits(pull, state)
     is_tested = any(head in commits for commits in delivered) or bool(
         head and find_commit_result(pull, head, state)
@@ -134,10 +152,13 @@ def _describe_pull(
                 if ci_run.failed
             ],
         },
-        "stopped": is_stopped,
+        "stopped": step in preview.order.stopped,
+        "left_out": _explain_omission(pull, preview, audience, language),
         "waits_for": [_describe_dependency(wait, audience) for wait in step.waits],
         "unknown_dependencies": step.unread,
-        "changes_requested": bool(list_open_repair_requests(pull, state)),
+        "changes_requested": bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),
+        "has_conflict": RepairReason.CONFLICTS in flaws,
+        "needs_retest": RepairReason.DEPENDENCY_CHANGED in flaws,
         "repairable": is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None,
         "issues": [
             _describe_issue(issue, pull, audience) for issue in _list_issues_of_pull(pull, audience)

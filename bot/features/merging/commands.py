@@ -10,15 +10,10 @@ from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
-from bot.features.merging.listing import (
-    LeftOut,
-    MergeListing,
-    fetch_merge_listing,
-    find_open_pulls,
-    may_merge,
-)
+from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
+from bot.features.merging.selection import LeftOut, find_open_pulls
 from bot.features.merging.texts import (
     MergeAccepted,
     MergeCancelled,

@@ -12,6 +12,7 @@ from bot.state.feature_tables.claims import find_closing_items, list_issues_clos
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.model import State
 from bot.vocabulary import IssueId
+from bot.work.endings import is_dropped
 
 
 def list_issues_of_pull(pull: IssueId, state: State) -> set[IssueId]:
@@ -27,7 +28,7 @@ def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> s
     state = audience.state
     finished = set(merged)
     for issue in {issue for pull in merged for issue in list_issues_of_pull(pull, state)}:
-        if all(
+        if not is_dropped(issue, state) and all(
             closer in merged or not audience.is_open(closer)
             for closer in find_closing_items(issue, state)
         ):

@@ -6,11 +6,12 @@ from typing import ClassVar
 
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
-from bot.features.merging.listing import LeftOut
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -138,10 +139,24 @@ def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> str:
     """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
+    cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)
+    if cycle and row.why is OmissionReason.WAITS:
+        return str(explain_cycle(cycle, audience, language))
     names = Markdown(", ").join(
         map(audience.render_item_link, filter(audience.can_see_item, row.waits_for))
     )
     return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
+
+
+def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Language) -> Markdown:
+    """Say that a pull request is in a cycle with ``others``, and how to break it."""
+    names = Markdown(", ").join(map(audience.render_item_link, others))
+    return TEXTS[language].omission(why="cycle", names=names, command="")
+
+
+def explain_merging_alone(why: str, language: Language) -> Markdown:
+    """Say why a pull request of ``MergePreview.alone`` needs a request of its own."""
+    return TEXTS[language].omission(why=why, names="", command="")
 
 
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language) -> str:

@@ -19,15 +19,11 @@ from bot.features.merging.arguments import (
     ShownPull,
 )
 from bot.features.merging.facts import MergeCalled
-from bot.features.merging.listing import (
-    MergeListing,
-    fetch_merge_listing,
-    find_open_pulls,
-    may_merge,
-)
+from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.rules import list_cancellations
+from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
