@@ -285,6 +285,12 @@ class ArgumentParser:
         self.at = len(self.words)
         return CommandText(self.line.words[start - self.line.start :], start, self.line.end)
 
+    def parse_item_after(self, keyword: CommandWord) -> ItemMention:
+        """Consume the item that must follow ``keyword``. Raises :class:`CommandSyntaxError`."""
+        if self.at == len(self.words):
+            raise self.build_error(MistakeKind.MISSING_ARGUMENT, keyword, ArgumentSlot.TARGET.value)
+        return self._parse_required_item(self.words[self.at])
+
     def _parse_required_item(self, word: CommandWord) -> ItemMention:
         item = self._try_parse_item()
         if item is None:

@@ -75,3 +75,5 @@ def list_command_mentions(command: Command | CommandMistake) -> Iterator[ItemMen
         value = getattr(command, command_field.name)
         if isinstance(value, ItemMention):
             yield value
+        elif isinstance(value, tuple):
+            yield from (entry for entry in value if isinstance(entry, ItemMention))

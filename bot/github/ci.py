@@ -6,16 +6,19 @@ Like :mod:`bot.github.reader`, this module sends nothing.
 https://docs.github.com/rest/checks/runs and https://docs.github.com/rest/commits/statuses
 """
 
+import re
 from collections.abc import Sequence
 from datetime import datetime
 from hashlib import sha256
 
 from bot.github.changes import ListEndpoint
 from bot.github.objects import GitHubShape, Id
+from bot.state.check_judge import OUTCOME_BY_CONCLUSION, CheckOutcome
 
 IS_FAILURE_BY_CONCLUSION = {
-    "success": False,
-    **dict.fromkeys(("failure", "error", "timed_out", "startup_failure"), True),
+    conclusion: outcome is CheckOutcome.FAILED
+    for conclusion, outcome in OUTCOME_BY_CONCLUSION.items()
+    if outcome in (CheckOutcome.PASSED, CheckOutcome.FAILED)
 }
 """Maps a conclusion or a status's state to whether it means that the code failed.
 
@@ -30,6 +33,7 @@ workflow run.
 """
 JOB_TIMEOUT_MESSAGE = "exceeded the maximum execution time"
 """The words in the annotation of a job of GitHub Actions that ran out of time."""
+_JOB_PAGE_PATTERN = re.compile(r"/actions/runs/([0-9]{1,19})/jobs?/([0-9]{1,19})$")
 
 
 class CheckOutput(GitHubShape):
@@ -57,6 +61,12 @@ class Check(GitHubShape):
     html_url: str | None = None
     output: CheckOutput | None = None
     app: CiApp | None = None
+    details_url: str | None = None
+
+    @property
+    def run_id(self) -> int | None:
+        """The id of the workflow run whose job this is, if it is one."""
+        return find_run_of_job(self.id, self.app, self.details_url)
 
 
 class Status(GitHubShape):
@@ -151,7 +161,23 @@ def is_own_job(name: str) -> bool:
     return name == "ecos / dependencies"
 
 
-def may_be_untested(jobs: Sequence[WorkflowJob]) -> bool:
+def find_run_of_job(check_id: int, app: CiApp | None, details_url: str | None) -> int | None:
+    """Return the id of the workflow run that has a check run as its job, or ``None`` if that is no job.
+
+    A check that a step publishes belongs to GitHub Actions too, but does not link to a job with its own id.
+    """
+    page = _JOB_PAGE_PATTERN.search(details_url or "") if app and app.is_actions else None
+    return int(page[1]) if page and int(page[2]) == check_id else None
+
+
+def conclude_run(conclusion: str | None, jobs: Sequence[WorkflowJob]) -> str | None:
+    """Return the conclusion that counts for a workflow run with ``jobs``, to which GitHub gives ``conclusion``."""
+    if conclusion is None or (conclusion != SUCCESS and _may_be_untested(jobs)):
+        return conclusion
+    return conclude_without_own_jobs(jobs) or conclusion
+
+
+def _may_be_untested(jobs: Sequence[WorkflowJob]) -> bool:
     """Return whether a failed run skipped a job. GitHub skips a test that needs the Action's job when that fails."""
     return any(job.conclusion == SKIPPED for job in jobs)
 

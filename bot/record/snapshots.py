@@ -160,7 +160,7 @@ class RunKind(StrEnum):
     GATE = "gate"
     """The workflow that runs ecos's Action."""
     CHECK = "check"
-    """A check run of another CI than GitHub Actions."""
+    """A check run that is no job of GitHub Actions: one of another CI, or one that a step publishes."""
     STATUS = "status"
 
 

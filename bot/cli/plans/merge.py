@@ -10,6 +10,7 @@ from functools import partial
 import click
 
 from bot.cli.client.awake import SleepGuard
+from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import (
     collapse_whitespace,
@@ -53,7 +54,15 @@ MERGING_OFF_NOTICE = (
 @click.command("merge")
 @click.argument("item")
 @click.option("--yes", is_flag=True, help="Merge without asking for confirmation.")
-@click.option("--despite-checks", is_flag=True, help="Merge also if checks fail, or none appear.")
+@click.option(
+    "--despite-checks", is_flag=True, help="Merge also if checks fail, still run, or never come."
+)
+@click.option(
+    "--despite-checks-of",
+    metavar="PULL_REQUEST",
+    multiple=True,
+    help="Like --despite-checks, but only for this pull request of the plan. Can be repeated.",
+)
 @click.option(
     "--release",
     "releases",
@@ -74,6 +83,7 @@ def merge_command(
     *,
     yes: bool,
     despite_checks: bool,
+    despite_checks_of: tuple[str, ...],
     releases: tuple[str, ...],
     cancel: bool,
 ) -> int:
@@ -88,12 +98,21 @@ def merge_command(
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
+    if despite_checks and despite_checks_of:
+        raise click.UsageError(
+            "give --despite-checks for all pull requests or --despite-checks-of for some, not both"
+        )
     item = strip_punctuation(item)
     if cancel:
         return _cancel_merge(environment, item)
     sleep_guard = SleepGuard(environment)
     named = tuple(map(_parse_release, releases))
-    merge_list = call_as_operator(environment, LIST_OPERATION, ListMerge(item, releases=named))
+    waived = tuple(
+        complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of
+    )
+    merge_list = call_as_operator(
+        environment, LIST_OPERATION, ListMerge(item, releases=named, despite_checks_of=waived)
+    )
     for line in _describe_merge_list(merge_list):
         print_safe_text(line, err=wants_json())
     if merge_list.is_merged:
@@ -107,7 +126,9 @@ def merge_command(
         raise UserMistake("nothing was merged")
     shown = tuple(ShownPull(row.item, row.head, row.base) for row in merge_list.pulls)
     call_as_operator(
-        environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks, releases=named)
+        environment,
+        REQUEST_OPERATION,
+        RequestMerge(item, shown, despite_checks, releases=named, despite_checks_of=waived),
     )
     print_safe_text(
         f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
@@ -137,6 +158,8 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
 def _describe_merge_list(merge_list: MergeList) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
+        if row.despite_checks:
+            yield "   It is merged even if its checks fail."
         if row.pins:
             yield f"   {row.pins}"
     for row in merge_list.left_out:
@@ -175,6 +198,8 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
     if not has_terminal():
         raise UserMistake("nothing was merged: run this on a terminal, or add --yes")
     condition = "even if checks fail" if despite_checks else "once the checks pass"
+    if waived := [row.item for row in merge_list.pulls if row.despite_checks]:
+        condition += f", except those of {', '.join(waived)}"
     question = f"Merge {format_count(len(merge_list.pulls), 'pull request')}, {condition}?"
     return click.confirm(question, err=True)
 

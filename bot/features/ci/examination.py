@@ -127,7 +127,8 @@ async def _examine_jobs(
     jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
     if any(job.run_attempt > run.attempt for job in jobs):
         return None
-    conclusion = ci.conclude_without_own_jobs(jobs)
+    is_failure_of_action = ci.conclude_without_own_jobs(jobs) is not None
+    has_passed = ci.conclude_run("failure", jobs) == ci.SUCCESS
     jobs = [job for job in jobs if not ci.is_own_job(job.name)]
     failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
@@ -142,10 +143,8 @@ async def _examine_jobs(
         failed_jobs += timed_out_jobs
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
     failed_jobs = failed_jobs or cancelled_jobs
-    if conclusion is not None:
-        if ci.may_be_untested(jobs) or conclusion != ci.SUCCESS:
-            return None
-        return replace(run, failed=False, name=None)
+    if is_failure_of_action:
+        return replace(run, failed=False, name=None) if has_passed else None
     failed_steps = {
         ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps
     }

@@ -38,6 +38,8 @@ class MergeListRow:
     """A remark on the item, as the rest of a sentence that begins with its name."""
     pins: str = ""
     """The sentences that announce a commit which moves pins, if the pull request may get one."""
+    despite_checks: bool = False
+    """Whether ``--despite-checks-of`` names the pull request."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +50,7 @@ class ListMerge:
     only_request: bool = False
     """Whether to leave out what a new request would take, which saves the calls to GitHub."""
     releases: tuple[NamedRelease, ...] = ()
+    despite_checks_of: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,3 +81,5 @@ class RequestMerge:
     despite_checks: bool = False
     cancel: bool = False
     releases: tuple[NamedRelease, ...] = ()
+    despite_checks_of: tuple[str, ...] = ()
+    """The pull requests to merge despite their checks, if that is not to hold for all."""

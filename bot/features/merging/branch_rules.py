@@ -17,11 +17,23 @@ class MergeSettings(GitHubShape):
     allow_rebase_merge: bool = True
 
 
+class _RequiredCheck(GitHubShape):
+    context: str
+
+
+class RequiredContexts(GitHubShape):
+    """The checks that a branch protection rule requires."""
+
+    contexts: tuple[str, ...] = ()
+    enforcement_level: str = ""
+
+
 class PullRequirements(GitHubShape):
     """What a rule asks of a pull request."""
 
     required_approving_review_count: int = 0
     require_last_push_approval: bool = False
+    required_status_checks: tuple[_RequiredCheck, ...] = ()
     allowed_merge_methods: tuple[str, ...] | None = None
 
     @property

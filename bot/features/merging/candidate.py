@@ -66,7 +66,7 @@ class MergeCandidate:
     @property
     def ignores_checks(self) -> bool:
         """Whether ``--despite-checks`` holds for this pull request."""
-        return self.request.despite_checks
+        return self.request.despite_checks or self.pinned.despite_checks
 
     def list_merged_pulls(self) -> list[IssueId]:
         """List the pull requests of the request that are merged into a default branch."""

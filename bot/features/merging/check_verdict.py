@@ -1,67 +1,122 @@
-"""Decides whether a pull request's checks and the rules of its base allow its merge."""
+"""Decides what the judged checks of a pull request, and GitHub's ``mergeable_state``, mean for its merge. Pure."""
 
-from bot.features.merging.candidate import (
-    WAIT,
-    Hold,
-    MergeCandidate,
-)
-from bot.features.merging.ci_results import CiResults, do_recent_pulls_have_checks
-from bot.features.merging.remote_repository import (
-    MergeablePull,
-    RemoteRepository,
-)
+from collections.abc import Iterable, Sequence
+
+from bot.features.merging.candidate import WAIT, Hold, MergeCandidate
+from bot.features.merging.check_reports import PullChecks
+from bot.features.merging.remote_repository import MergeablePull
 from bot.github.objects import to_instant
+from bot.state.check_judge import (
+    CheckOutcome,
+    CheckResult,
+    list_check_names,
+    list_required_checks,
+    make_check_key,
+)
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
-from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 from bot.vocabulary import Duration
 
 CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
-_MERGEABLE_STATES = ("clean", "has_hooks", "unstable")
+CHECK_OVERDUE_AFTER = Duration(60_000)
+"""After this time, a check that has not come is named even while others run."""
 
 
-async def judge_checks(
-    candidate: MergeCandidate,
-    remote_pull: MergeablePull,
-    results: CiResults,
-    remote: RemoteRepository,
+def find_check_hold(
+    candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks
 ) -> Hold | None:
-    """Return whether to wait for the CI checks or to stop because they failed, or ``None`` if they allow the merge."""
-    pull = candidate.pinned.pull
-    ended = [check for check in results.checks if not check.is_running]
-    failed = [] if candidate.ignores_checks else [check for check in ended if not check.has_passed]
-    basis_merged_at = find_last_dependency_merge_time(pull, candidate.audience.state)
-    if any(check.began > basis_merged_at for check in failed):
-        return Hold(MergeStage.CHECKS_FAILED)
-    # The other failures began before what it was built on was merged. They are run again.
-    if failed or len(ended) < len(results.checks):
-        return WAIT
-    if results.checks or candidate.ignores_checks:
+    """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
+    if candidate.ignores_checks:
         return None
+    report = checks.report
+    if report.failed:
+        return _judge_failures(candidate, checks)
+    if report.skipped and not report.running:
+        return _wait_for(MergeCause.CHECKS_SKIPPED, report.skipped)
+    if report.missing and (_is_overdue(candidate) or not report.running):
+        if required := _select_required(report.missing, checks):
+            return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, required, report.running)
+        return _wait_for(MergeCause.CHECKS_MISSING, report.missing, report.running)
+    if report.running:
+        return _wait_for(MergeCause.CHECKS_RUNNING, report.running)
     may_be_too_early = candidate.now < to_instant(remote_pull.updated_at) + CHECKS_GRACE_PERIOD
-    return (
-        WAIT if may_be_too_early or await do_recent_pulls_have_checks(pull.number, remote) else None
-    )
+    return WAIT if may_be_too_early and not report.passed else None
 
 
 def judge_merge_state(
-    candidate: MergeCandidate, remote_pull: MergeablePull, results: CiResults
+    candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks
 ) -> Hold | None:
-    """Decide from GitHub's ``mergeable_state`` whether to merge, to wait or to stop.
+    """Decide from GitHub's ``mergeable_state`` whether to wait or to stop. ``None`` allows the merge.
 
     ecos obeys the branch's rules itself, since GitHub would let an administrator's token bypass them.
     """
-    merge_state = remote_pull.mergeable_state
-    if merge_state == "behind":
+    if remote_pull.mergeable_state == "behind":
         return Hold(MergeStage.BEHIND)
-    if merge_state == "blocked":
-        # ecos's own check may be required, and passes only a moment after the last merge.
-        return (
-            Hold(MergeStage.PROTECTED) if all(gate.has_passed for gate in results.gates) else WAIT
-        )
-    if merge_state == "unstable" and not (results.is_whole or candidate.ignores_checks):
-        return WAIT  # A check that ecos may not read has not passed.
-    is_mergeable = (
-        remote_pull.mergeable and merge_state in _MERGEABLE_STATES and not remote_pull.draft
-    )
-    return None if is_mergeable else WAIT
+    if remote_pull.mergeable_state == "blocked":
+        return _judge_blocked(candidate, checks)
+    if checks.is_contradicted_by(remote_pull) and not candidate.ignores_checks:
+        is_whole = checks.results.is_whole
+        return _wait_for(MergeCause.UNSTABLE if is_whole else MergeCause.CHECKS_UNREADABLE, ())
+    can_merge = remote_pull.mergeable and remote_pull.meets_branch_rules and not remote_pull.draft
+    return None if can_merge else WAIT
+
+
+def _judge_failures(candidate: MergeCandidate, checks: PullChecks) -> Hold:
+    """Stop for the failed checks, unless all began before a dependency was merged, and so are run again."""
+    merged_at = find_last_dependency_merge_time(candidate.pinned.pull, candidate.audience.state)
+    failed = [check for check in checks.report.failed if not merged_at or check.began > merged_at]
+    if not failed:
+        return _wait_for(MergeCause.CHECKS_TO_RERUN, checks.report.failed)
+    if required := _list_failed_required(checks):
+        cause = MergeCause.REQUIRED_CHECKS_FAILED
+        failed = required
+    elif all(check.lacks_jobs for check in failed):
+        cause = MergeCause.WORKFLOW_INVALID
+    elif all(check.outcome is CheckOutcome.UNFINISHED for check in failed):
+        cause = MergeCause.CHECKS_UNFINISHED
+    else:
+        cause = MergeCause.CHECKS_FAILED
+    return Hold(MergeStage.CHECKS_FAILED, MergeNote(cause, list_check_names(failed)))
+
+
+def _judge_blocked(candidate: MergeCandidate, checks: PullChecks) -> Hold:
+    """Wait while a required check may still lift GitHub's block, and otherwise stop."""
+    report = checks.report
+    running = [check for check in checks.results.checks if check.outcome is CheckOutcome.RUNNING]
+    # ecos's own check may be required, and passes only a moment after the last merge.
+    if awaited := _select_required([*running, *checks.results.open_gates], checks):
+        return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, awaited)
+    present = {check.key for check in (*checks.results.checks, *checks.results.gates)}
+    absent = [
+        check for check in list_required_checks(checks.required, ()) if check.key not in present
+    ]
+    if absent and (report.running or not _is_overdue(candidate)):
+        return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, absent, report.running)
+    unmet = list_check_names([*_list_failed_required(checks), *absent])
+    note = MergeNote(MergeCause.REQUIRED_CHECKS_FAILED, unmet) if unmet else None
+    return Hold(MergeStage.PROTECTED, note)
+
+
+def _is_overdue(candidate: MergeCandidate) -> bool:
+    waits_since = max(candidate.request.at, candidate.pinned.ready_at)
+    return candidate.now >= waits_since + CHECK_OVERDUE_AFTER
+
+
+def _list_failed_required(checks: PullChecks) -> list[CheckResult]:
+    required = _select_required(checks.results.checks, checks)
+    newest = {check.key: check for check in sorted(required, key=lambda check: check.began)}
+    bad_outcomes = (CheckOutcome.FAILED, CheckOutcome.UNFINISHED)
+    return [check for check in newest.values() if check.outcome in bad_outcomes]
+
+
+def _select_required(results: Iterable[CheckResult], checks: PullChecks) -> list[CheckResult]:
+    required = set(map(make_check_key, checks.required))
+    return [check for check in results if check.key in required]
+
+
+def _wait_for(
+    cause: MergeCause, awaited: Sequence[CheckResult], running: Sequence[CheckResult] = ()
+) -> Hold:
+    note = MergeNote(cause, list_check_names(awaited), running_checks=list_check_names(running))
+    return Hold(MergeStage.WAITING, note)

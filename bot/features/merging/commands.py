@@ -5,10 +5,12 @@ A comment names no commit, so the command applies only to commits that are older
 
 from collections.abc import Iterable
 
-from bot.commands.arguments import ArgumentParser
+from bot.commands.arguments import ArgumentParser, ArgumentSlot
+from bot.commands.canonical import format_reference
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import MergeCaveat
+from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
 from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
@@ -33,6 +35,7 @@ from bot.orchestrator.inputs.command_answer import (
     CommandHandler,
     CommandSubject,
     Speaker,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
@@ -47,17 +50,19 @@ from bot.record.detail import FeatureDetail
 from bot.record.fact import PullHeadObserved
 from bot.record.inbound import CommentWritten
 from bot.record.kind import kind
-from bot.record.message import LateCommandSkipped, MistakeKind
+from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.keys import make_item_key
 from bot.state.model import State
+from bot.text.mentions import ItemMention
 from bot.vocabulary import Instant, IssueId, Permission
 
 CANCEL_OPTION = "cancel"
 DESPITE_CHECKS_OPTION = "despite-checks"
+DESPITE_CHECKS_OF_OPTION = "despite-checks-of"
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +71,7 @@ class Merge(Command):
 
     despite_checks: bool = False
     cancel: bool = False
+    despite_checks_of: tuple[ItemMention, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,24 +107,38 @@ class MergeCancellable(FeatureDetail):
     """Whether a merge may be on its way to GitHub."""
 
 
-def _parse_merge_options(filling: ArgumentParser) -> Merge:
-    """Parse the arguments of ``/ecos merge``, which are at most one of its two options.
+def _parse_merge_options(parser: ArgumentParser) -> Merge:
+    """Parse the arguments of ``/ecos merge``, which are at most one of its options. That with an item may repeat.
 
     Any other word is a mistake, since "merge later" must not merge.
     """
-    words = filling.words[filling.at :]
-    options = [word.text.lower() for word in words]
-    if options not in ([], [CANCEL_OPTION], [DESPITE_CHECKS_OPTION]):
-        wrong_word = words[1] if options[0] in (CANCEL_OPTION, DESPITE_CHECKS_OPTION) else words[0]
-        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wrong_word)
-    filling.at = len(filling.words)
-    return Merge(despite_checks=DESPITE_CHECKS_OPTION in options, cancel=CANCEL_OPTION in options)
+    command = Merge()
+    while parser.at < len(parser.words):
+        word = parser.words[parser.at]
+        parser.at += 1
+        option = word.text.lower()
+        if option == DESPITE_CHECKS_OF_OPTION and not (command.cancel or command.despite_checks):
+            pull = parser.parse_item_after(word)
+            command = Merge(despite_checks_of=(*command.despite_checks_of, pull))
+        elif option in (CANCEL_OPTION, DESPITE_CHECKS_OPTION) and command == Merge():
+            command = Merge(
+                despite_checks=option == DESPITE_CHECKS_OPTION, cancel=option == CANCEL_OPTION
+            )
+        else:
+            raise parser.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
+    return command
 
 
 def _format_options(command: Merge) -> tuple[str, ...]:
     if command.cancel:
         return (f"--{CANCEL_OPTION}",)
-    return (f"--{DESPITE_CHECKS_OPTION}",) if command.despite_checks else ()
+    if command.despite_checks:
+        return (f"--{DESPITE_CHECKS_OPTION}",)
+    return tuple(
+        word
+        for pull in command.despite_checks_of
+        for word in (f"--{DESPITE_CHECKS_OF_OPTION}", format_reference(pull))
+    )
 
 
 COMMAND_SPEC = CommandSpec(
@@ -129,8 +149,13 @@ COMMAND_SPEC = CommandSpec(
     build=lambda _: Merge(),
     read=_parse_merge_options,
     words=_format_options,
-    usage="/ecos merge [--despite-checks|--cancel]",
-    examples=("/ecos merge", "/ecos merge --despite-checks", "/ecos merge --cancel"),
+    usage="/ecos merge [--despite-checks|--despite-checks-of <item>|--cancel]",
+    examples=(
+        "/ecos merge",
+        "/ecos merge --despite-checks",
+        "/ecos merge --despite-checks-of FLUENCE#21",
+        "/ecos merge --cancel",
+    ),
     places=IN_THREADS,
 )
 
@@ -272,9 +297,25 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
             MergeRefused(MergeRefusalReason.CHANGED, changed),
             _timestamp_heads(listed.unproven, state),
         )
+    return _accept_request(command, item, listed, speaker, situation)
+
+
+def _accept_request(
+    command: Merge, item: IssueId, listed: MergeListed, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Record the request for the ``listed`` pull requests, unless ``--despite-checks-of`` names something else."""
+    waived = []
+    for mention in command.despite_checks_of:
+        pull = resolve_command_item(mention, ArgumentSlot.TARGET, command, speaker, situation)
+        if isinstance(pull, MistakeNoted):
+            return CommandAnswer(pull)
+        waived.append(pull)
+    pulls = waive_checks(listed.pulls, waived)
+    if stray := list_stray_waivers(waived, [pinned.pull for pinned in pulls], situation.known):
+        return CommandAnswer(MergeRefused(MergeRefusalReason.NOT_LISTED, stray, listed.left_out))
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
-    request = MergeRequest(requester, speaker.at, listed.pulls, command.despite_checks)
-    accepted = MergeAccepted(listed.pulls, listed.left_out, listed.caveats)
+    request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
+    accepted = MergeAccepted(pulls, listed.left_out, listed.caveats)
     return CommandAnswer(accepted, (MergeRequested(item, request),))
 
 

@@ -11,6 +11,7 @@ from bot.features.merging.branch_rules import (
     BranchProtection,
     BranchRule,
     MergeSettings,
+    RequiredContexts,
     list_merge_methods,
 )
 from bot.frozen import dataclass
@@ -61,6 +62,10 @@ class MergeablePull(Pull):
         return self.base.ref if self.base else ""
 
     @property
+    def meets_branch_rules(self) -> bool:
+        return self.mergeable_state in ("clean", "has_hooks", "unstable")
+
+    @property
     def is_for_side_branch(self) -> bool:
         branches = self.extract_branches()
         return branches is None or bool(branches.base)
@@ -68,6 +73,7 @@ class MergeablePull(Pull):
 
 class _ProtectionSummary(GitHubShape):
     enabled: bool = True
+    required_status_checks: RequiredContexts | None = None
 
 
 class _BranchCommit(GitHubShape):
@@ -108,12 +114,12 @@ class RemoteRepository:
         except reader.NotOffered:
             return None
 
-    async def fetch_recent_pulls(self, count: int) -> list[Pull]:
+    async def fetch_recent_pulls(self, count: int) -> list[MergeablePull]:
         query = (("state", "all"), ("per_page", str(count)))
         call = Call(
             self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query
         )
-        return reader.parse_answer(await self.send(call), list[Pull], "pull requests")
+        return reader.parse_answer(await self.send(call), list[MergeablePull], "pull requests")
 
     async def fetch_branch_tip(self, branch: str) -> str:
         """Fetch the newest commit of ``branch``, or "" if GitHub does not show it. A pull request's ``base`` lags."""
@@ -207,6 +213,32 @@ class RemoteRepository:
         rules = await self._fetch_ruleset_rules(branch)
         protection = await self._fetch_protection(branch)
         return rules + protection.list_rules() if protection else rules
+
+    async def fetch_required_checks(self, branch: str) -> tuple[str, ...]:
+        """Fetch the names of the checks that the rulesets and the protection rule of ``branch`` require."""
+        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
+        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        if shown_branch and not shown_branch.protected:
+            return ()  # On the free plan, each question about rules gets a 403, which uses up the rate limit.
+        names = {
+            check.context
+            for rule in await self._fetch_ruleset_rules(branch)
+            if rule.parameters
+            for check in rule.parameters.required_status_checks
+        }
+        protection = shown_branch.protection if shown_branch else None
+        required = protection.required_status_checks if protection else None
+        if required and required.enforcement_level != "off":
+            names.update(required.contexts)
+        return tuple(sorted(names))
+
+    async def fetch_ready_time(self, number: int) -> Instant:
+        """Fetch when a pull request was last marked as ready for review, or 0 if it never was a draft."""
+        events = await self.fetch_list(
+            ListEndpoint("events", f"issues/{number}/events", IssueEvent)
+        )
+        times = (event.created_at for event in events or () if event.event == "ready_for_review")
+        return max(map(to_instant, times), default=Instant(0))
 
     async def fetch_merge_settings(self) -> MergeSettings:
         call = reader.build_repository_call(self.installation, self.name)

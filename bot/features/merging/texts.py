@@ -6,6 +6,7 @@ from typing import ClassVar
 
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
+from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle
 from bot.frozen import dataclass
@@ -35,6 +36,7 @@ class MergeRefusalReason(StrEnum):
     NOTHING = "nothing"
     CHANGED = "changed"
     MERGED = "merged"
+    NOT_LISTED = "not-listed"
 
 
 @kind("merge-refused")
@@ -45,7 +47,7 @@ class MergeRefused(Message):
 
     why: MergeRefusalReason
     changed: tuple[IssueId, ...] = ()
-    """The pull requests that may have changed after the comment."""
+    """The pull requests that may have changed after the comment, or that it names in vain."""
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[MergeCaveat, ...] = ()
 
@@ -90,6 +92,9 @@ class _NoteValues:
     refs: tuple[str, ...]
     """The note's items that the reader may see, as they are written in a command."""
     commit: str
+    running_checks: tuple[str, ...]
+    waiver: str
+    """The command that merges the pull request despite its checks."""
 
 
 def describe_stage(
@@ -125,6 +130,8 @@ def explain_note(
         links=Markdown(", ").join(map(audience.render_item_link, visible)) or say.hidden_item(),
         refs=tuple(str(get_issue_ref(audience.state, item)) for item in visible),
         commit=note.commit[:7],
+        running_checks=note.running_checks,
+        waiver=format_waiver_command(pull, audience),
     )
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)
@@ -201,6 +208,7 @@ def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
             name=audience.render_item_link(pinned.pull),
             commit=pinned.head[:7],
             base=pinned.base,
+            despite_checks=pinned.despite_checks,
             pins=announce_pins(pinned.pins, audience, audience.language),
         )
         for pinned in message.pulls

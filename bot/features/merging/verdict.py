@@ -12,8 +12,12 @@ from bot.features.merging.candidate import (
     ReadyToMerge,
     Verdict,
 )
-from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD, judge_checks, judge_merge_state
-from bot.features.merging.ci_results import CiResults, fetch_ci_results
+from bot.features.merging.check_reports import PullChecks, fetch_pull_checks
+from bot.features.merging.check_verdict import (
+    CHECKS_GRACE_PERIOD,
+    find_check_hold,
+    judge_merge_state,
+)
 from bot.features.merging.dependencies import (
     evaluate_gate_after,
     list_issues_of_pull,
@@ -76,14 +80,14 @@ async def judge_candidate(candidate: MergeCandidate, send: Send) -> Verdict:
     base_commit = await remote.fetch_branch_tip(pinned.base)
     if verdict := await _judge_pins(candidate, send):
         return verdict
-    results = await fetch_ci_results(pinned.head, remote)
-    if verdict := await judge_checks(candidate, remote_pull, results, remote):
+    checks = await fetch_pull_checks(remote_pull, remote)
+    if verdict := find_check_hold(candidate, remote_pull, checks):
         return verdict
-    return await _take_last_look(candidate, remote, results, base_commit)
+    return await _take_last_look(candidate, remote, checks, base_commit)
 
 
 async def _take_last_look(
-    candidate: MergeCandidate, remote: RemoteRepository, results: CiResults, base_commit: str
+    candidate: MergeCandidate, remote: RemoteRepository, checks: PullChecks, base_commit: str
 ) -> Verdict:
     """Read the pull request and its base once more, since GitHub's call pins the head but not the base."""
     pinned = candidate.pinned
@@ -91,7 +95,7 @@ async def _take_last_look(
     if remote_pull is None:
         return Hold(MergeStage.CLOSED)
     change = _find_change_since_request(pinned, remote_pull)
-    if verdict := change or judge_merge_state(candidate, remote_pull, results):
+    if verdict := change or judge_merge_state(candidate, remote_pull, checks):
         return verdict
     has_base_moved = await remote.fetch_branch_tip(pinned.base) != base_commit
     return WAIT if has_base_moved else ReadyToMerge(base_commit)

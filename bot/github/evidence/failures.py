@@ -40,7 +40,6 @@ class _DetailedCheckOutput(ci.CheckOutput):
 
 class _DetailedCheck(ci.Check):
     output: _DetailedCheckOutput | None = None
-    details_url: str | None = None
 
 
 class _WorkflowRun(ci.WorkflowRun):

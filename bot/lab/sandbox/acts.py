@@ -90,7 +90,7 @@ class QueuePull:
 class EndWorkflow:
     """A workflow ends on the newest commit of a pull request, or of the default branch without a ``number``.
 
-    ``conclusion`` may also be ``never_started`` or ``out_of_time``. ``summary``: what its job printed. ``dynamic``:
+    ``conclusion`` may also be one of ``JOB_ENDINGS``. ``summary``: what its job printed. ``dynamic``:
     GitHub itself started it, as for Dependabot. If a run of this name waits on that commit, it is that run which ends.
     """
 
@@ -103,6 +103,8 @@ class EndWorkflow:
     summary: str | None = None
     job: str | None = None
     """The name of its job, if that is not the name of the workflow."""
+    other_jobs: Texts = field(default_factory=dict)
+    """The conclusion of each further job of a new run, by its name. They do not change that of the run."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +117,8 @@ class EndCheck:
     conclusion: str = "success"
     number: int | None = None
     summary: str | None = None
+    by_step: bool = False
+    """Whether a step of a workflow publishes it instead. It then belongs to GitHub Actions, but is no job."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,6 +41,17 @@ class MergeStage(StrEnum):
 class MergeCause(StrEnum):
     """Why a pull request waits or has stopped, more exactly than its stage says."""
 
+    CHECKS_FAILED = "checks-failed"
+    CHECKS_UNFINISHED = "checks-unfinished"
+    CHECKS_RUNNING = "checks-running"
+    CHECKS_MISSING = "checks-missing"
+    CHECKS_SKIPPED = "checks-skipped"
+    CHECKS_TO_RERUN = "checks-to-rerun"
+    CHECKS_UNREADABLE = "checks-unreadable"
+    REQUIRED_CHECKS_OPEN = "required-checks-open"
+    REQUIRED_CHECKS_FAILED = "required-checks-failed"
+    WORKFLOW_INVALID = "workflow-invalid"
+    UNSTABLE = "unstable"
     TURN = "turn"
     GITHUB_REFUSED = "github-refused"
 
@@ -54,6 +65,8 @@ class MergeNote:
     """Words that others wrote, such as the names of checks or GitHub's reason."""
     items: tuple[IssueId, ...] = ()
     commit: str = ""
+    running_checks: tuple[str, ...] = ()
+    """The checks that still run, if ``names`` are those that have not come."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,6 +98,8 @@ class PinnedPull:
     pins: tuple[LibraryPin, ...] = ()
     """The pins that the requester was told of. The request also covers one commit that moves only these."""
     note: MergeNote | None = None
+    despite_checks: bool = False
+    """Whether the requester overrode the checks of this pull request by name."""
     judged_base: str = ""
     """The newest commit of ``base`` at ecos's last read before it sent the merge."""
     merge_commit: str = ""

@@ -6,7 +6,14 @@ from functools import partial
 from typing import Any
 
 from bot.frozen import replace
-from bot.github.ci import CANCELLED, IS_FAILURE_BY_CONCLUSION, CiApp, hash_name, is_own_check
+from bot.github.ci import (
+    CANCELLED,
+    IS_FAILURE_BY_CONCLUSION,
+    CiApp,
+    find_run_of_job,
+    hash_name,
+    is_own_check,
+)
 from bot.github.objects import GitHubCommit, GitHubShape, Id, Sha, to_instant
 from bot.record.inbound import (
     CheckRerunOrActionRequested,
@@ -126,6 +133,7 @@ class CheckRun(CheckRunOrSuite):
     started_at: datetime | None = None
     completed_at: datetime | None = None
     app: CiApp | None = None
+    details_url: str | None = None
     check_suite: CheckSuiteBranch | None = None
 
 
@@ -197,7 +205,7 @@ def _translate_completed_check_run(
     if (
         failed is None
         or not (check.id and check.completed_at)
-        or (check.app and check.app.is_actions)
+        or find_run_of_job(check.id, check.app, check.details_url)
     ):
         return None
     on_default = (

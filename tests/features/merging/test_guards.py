@@ -6,13 +6,13 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.features.merging.arguments import RequestMerge
-from bot.features.merging.ci_results import CiResult
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.write import is_merge_under_way
 from bot.features.standing_back.facts import RivalSeen
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.payload import Received
+from bot.state.check_judge import CheckOutcome, classify_conclusion
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import Instant
 from tests.features.merging.desk import FIRST, MergeHarness
@@ -44,7 +44,7 @@ def convert_to_draft(desk):
 def test_only_successful_and_neutral_results_have_passed():
     bad_ends = ["failure", "error", "cancelled", "timed_out", "action_required", "stale"]
     ends = ["success", "neutral", *bad_ends, "startup_failure", "pending", "a new word", None]
-    passed = [end for end in ends if CiResult("ci", end, Instant(0)).has_passed]
+    passed = [end for end in ends if classify_conclusion(end) is CheckOutcome.PASSED]
     assert passed == ["success", "neutral"]
 
 
@@ -73,11 +73,11 @@ def test_merge_waits_for_a_running_check_although_another_passed():
     assert desk.list_merged() == [FIRST]
 
 
-def test_merge_despite_checks_still_waits_for_a_running_check():
+def test_merge_despite_checks_does_not_wait_for_a_stuck_check():
     desk = MergeHarness()
     desk.start_checks(FIRST)
     desk.merge(FIRST, despite_checks=True)
-    assert desk.list_stages(FIRST) == ["waiting"]
+    assert desk.list_stages(FIRST) == ["merged"]
 
 
 def test_failed_status_that_ecos_may_not_read_holds_up_the_merge():

@@ -1,7 +1,6 @@
 """A merge request merges the commits that a person saw, in order, and stops at a pull request that has changed."""
 
 from dataclasses import replace
-from datetime import UTC, datetime
 
 import pytest
 
@@ -9,7 +8,6 @@ from bot.api.operation import CallerRight, Tool
 from bot.config.policy import compute_policy_hash
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
-from bot.features.merging.ci_results import _list_run_results
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.github import ci
 from bot.lab.sandbox import acts
@@ -284,20 +282,12 @@ def test_merge_page_merges_only_the_commits_it_displayed():
     [("success", "success"), ("failure", "failure"), ("skipped", "failure")],
 )
 def test_workflow_whose_action_failed_passes_only_if_its_other_job_passed(tests_end, run_end):
-    run = ci.WorkflowRun(
-        id=1,
-        workflow_id=1,
-        run_number=1,
-        head_sha="a",
-        updated_at=datetime(2026, 1, 1, tzinfo=UTC),
-        conclusion="failure",
-    )
     jobs = [
         ci.WorkflowJob(id=1, name="ecos / dependencies", conclusion="failure"),
         ci.WorkflowJob(id=2, name="tests", conclusion=tests_end),
     ]
 
-    assert [result.end for result in _list_run_results(run, jobs)] == [run_end, "failure"]
+    assert ci.conclude_run("failure", jobs) == run_end
 
 
 @pytest.mark.parametrize("name", ["ecos", "ecos / test"])

@@ -18,6 +18,7 @@ from bot.features.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
+from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
 from bot.features.merging.named_releases import apply_named_releases
@@ -74,8 +75,16 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     if not arguments.only_request:
         listing = await fetch_merge_listing(item, audience, caller.ports.github.send)
     command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
+    waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
+    _refuse_stray_waivers(waived, listing, audience)
     return describe_merge(
-        item, listing, audience, Language.ENGLISH, command=command, releases=arguments.releases
+        item,
+        listing,
+        audience,
+        Language.ENGLISH,
+        command=command,
+        releases=arguments.releases,
+        waived=waived,
     )
 
 
@@ -88,7 +97,8 @@ async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: Re
     audience = _make_audience(caller)
     if arguments.cancel:
         return await cancel_merge(calls, item, audience)
-    await request_merge(calls, DASHBOARD_OPERATOR, item, audience, arguments)
+    waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
+    await request_merge(calls, DASHBOARD_OPERATOR, item, audience, arguments, waived=waived)
     return True
 
 
@@ -100,6 +110,7 @@ def describe_merge(
     *,
     command: str = PLAN_COMMAND,
     releases: Sequence[NamedRelease] = (),
+    waived: Sequence[IssueId] = (),
 ) -> MergeList:
     """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
 
@@ -138,7 +149,9 @@ def describe_merge(
         replace(
             _make_row(pinned, audience), pins=str(announce_pins(pinned.pins, audience, language))
         )
-        for pinned in apply_named_releases(listing.pin_pulls(state), releases, state)
+        for pinned in apply_named_releases(
+            waive_checks(listing.pin_pulls(state), waived), releases, state
+        )
     ]
     return MergeList(
         item=str(get_issue_ref(state, item)),
@@ -159,6 +172,8 @@ async def request_merge(
     item: IssueId,
     audience: Audience,
     arguments: RequestMerge,
+    *,
+    waived: Sequence[IssueId] = (),
 ) -> None:
     """Record a request to merge exactly the pull requests that the person was shown. Raises UserMistake."""
     state = calls.replica.state
@@ -180,6 +195,8 @@ async def request_merge(
         raise UserMistake(NOTHING_TO_MERGE_MESSAGE)
     if not await may_merge(requester, [pinned.pull for pinned in pulls], state, send):
         raise UserMistake(NO_RIGHT_MESSAGE)
+    _refuse_stray_waivers(waived, listing, audience)
+    pulls = waive_checks(pulls, waived)
     request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks)
     await calls.submit_and_await_decision(MergeCalled(item, request))
 
@@ -191,6 +208,19 @@ async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
         return False
     await calls.submit_and_await_decision(MergeCalled(item, None, pulls))
     return True
+
+
+def _refuse_stray_waivers(
+    waived: Sequence[IssueId], listing: MergeListing, audience: Audience
+) -> None:
+    """Raise UserMistake if ``--despite-checks-of`` names something that the merge does not take."""
+    state = audience.state
+    if stray := list_stray_waivers(waived, listing.pulls, state):
+        listed = ", ".join(str(get_issue_ref(state, pull)) for pull in listing.pulls)
+        raise UserMistake(
+            f"--despite-checks-of names {get_issue_ref(state, stray[0])}, "
+            f"which is not among the pull requests to merge: {listed or 'there are none'}"
+        )
 
 
 def _make_audience(caller: Caller) -> Audience:
@@ -214,6 +244,7 @@ def _make_row(
         base=pinned.base,
         stage=stage,
         note=str(note),
+        despite_checks=pinned.despite_checks,
     )
 
 

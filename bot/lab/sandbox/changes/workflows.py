@@ -1,4 +1,4 @@
-"""What CI reports: a commit status, a check run, or a workflow run with one job, whose check GitHub Actions owns."""
+"""What CI reports: a commit status, a check run, or a workflow run with its jobs, whose checks GitHub Actions owns."""
 
 from dataclasses import replace
 
@@ -8,6 +8,8 @@ from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.model.check_records import (
     CONCLUSIONS,
+    CONTINUED_ON_ERROR,
+    INVALID_FILE,
     JOB_ENDINGS,
     NEVER_STARTED,
     STATES,
@@ -46,7 +48,8 @@ def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts
         return _end_workflow(store, by, job, pull, act)
     if act.conclusion not in CONCLUSIONS:
         raise invalid("CheckRun", "conclusion")
-    check = CheckRun(0, repo.id, sha, OTHER_CI, act.name, now, "completed", act.conclusion, now)
+    app = ACTIONS if act.by_step else OTHER_CI
+    check = CheckRun(0, repo.id, sha, app, act.name, now, "completed", act.conclusion, now)
     if act.summary is not None:
         check = replace(check, output=Output(act.name, act.summary))
     return checks.create(store, by, check)
@@ -55,7 +58,8 @@ def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts
 def rerun(store: Store, by: By, run: WorkflowRun, now: Instant) -> Change:
     """Begin another attempt of the run. Its job waits until an ``EndWorkflow`` ends it."""
     job_name = store.checks[run.jobs[-1]].name
-    made = checks.create(store, by, CheckRun(0, run.repo, run.head_sha, ACTIONS, job_name, now))
+    job = CheckRun(0, run.repo, run.head_sha, ACTIONS, job_name, now, run=run.id)
+    made = checks.create(store, by, job)
     run = replace(run, jobs=(*run.jobs, made.effect.id))
     store = replace(made.store, workflows=made.store.workflows.set(run.id, run))
     effect = replace(made.effect, kind="workflow-rerun", id=run.id)
@@ -72,15 +76,16 @@ def _end_workflow(
     now = job.started_at
     output = Output(annotations=job_output.write_annotations(act))
     job = replace(job, status="completed", conclusion=conclusion, completed_at=now, output=output)
+    job = replace(job, continues_on_error=act.conclusion == CONTINUED_ON_ERROR)
     run = _find_waiting_run(store, act.name, job)
     if run is None:
-        made = checks.create(store, by, job)
-        event = "dynamic" if act.dynamic else "push" if pull is None else "pull_request"
-        store, run = _add_run(made.store, by, act.name, made.store.checks[made.effect.id], event)
+        is_push = pull is None or act.conclusion == INVALID_FILE
+        event = "dynamic" if act.dynamic else "push" if is_push else "pull_request"
+        made, run = _add_run(store, by, act, job, event)
     else:
-        made = checks.update(store, by, replace(job, id=run.jobs[-1]))
-        store = made.store
-    if act.conclusion not in (NEVER_STARTED, "skipped"):
+        made = checks.update(store, by, replace(job, id=run.jobs[-1], run=run.id))
+    store = made.store
+    if act.conclusion not in (NEVER_STARTED, INVALID_FILE, "skipped"):
         store = replace(store, logs=store.logs.set(run.jobs[-1], job_output.write_log(act, now)))
     payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run)}
     repo = store.repositories[run.repo]
@@ -98,19 +103,40 @@ def _find_waiting_run(store: Store, name: str, job: CheckRun) -> WorkflowRun | N
 
 
 def _add_run(
-    store: Store, by: By, name: str, job: CheckRun, event: str
-) -> tuple[Store, WorkflowRun]:
+    store: Store, by: By, act: acts.EndWorkflow, job: CheckRun, event: str
+) -> tuple[Change, WorkflowRun]:
+    """Add a run that has ended, with ``job`` and the act's other jobs."""
     store, run_id = store.fresh()
-    earlier = sum((run.repo, run.name) == (job.repo, name) for run in store.workflows.values())
+    job = replace(job, run=run_id)
+    made = checks.create(store, by, job)
+    if act.conclusion == INVALID_FILE:
+        made = Change(replace(made.store, checked=store.checked), made.effect)
+    store = made.store
+    happened = [*made.happened]
+    other_jobs = []
+    for name, conclusion in act.other_jobs.items():
+        if conclusion not in CONCLUSIONS:
+            raise invalid("WorkflowRun", "other_jobs")
+        other = checks.create(store, by, replace(job, name=name, conclusion=conclusion))
+        store = other.store
+        if conclusion != "skipped":
+            log = job_output.write_log(replace(act, conclusion=conclusion), job.started_at)
+            store = replace(store, logs=store.logs.set(other.effect.id, log))
+        happened += other.happened
+        other_jobs.append(other.effect.id)
+    earlier = sum((run.repo, run.name) == (job.repo, act.name) for run in store.workflows.values())
     run = WorkflowRun(
         id=run_id,
         repo=job.repo,
-        name=name,
+        name=act.name,
         head_sha=job.head_sha,
         event=event,
         by=by.user,
         at=job.started_at,
         number=earlier + 1,
-        jobs=(job.id,),
+        jobs=(made.effect.id,),
+        other_jobs=tuple(other_jobs),
+        is_invalid=act.conclusion == INVALID_FILE,
     )
-    return replace(store, workflows=store.workflows.set(run_id, run)), run
+    store = replace(store, workflows=store.workflows.set(run_id, run))
+    return Change(store, made.effect, tuple(happened)), run

@@ -25,7 +25,7 @@ def list_runs(call: Call) -> Outcome:
             and query.get("branch") in (None, branch_name(store, run.repo, run.head_sha))
             and query.get("event") in (None, run.event)
             and query.get("head_sha") in (None, run.head_sha)
-            and query.get("status") in (None, job.status, job.conclusion)
+            and query.get("status") in (None, job.status, job.run_conclusion)
         ):
             found.append(run)
     page = paged(call, found, lambda run: workflow_run(store, run))
@@ -48,6 +48,7 @@ def list_jobs(call: Call) -> Outcome:
     """List the job of the newest attempt, or those of all attempts with ``filter=all``."""
     store, run = call.store, _find_run(call)
     jobs = run.jobs if call.query.get("filter") == "all" else run.jobs[-1:]
+    jobs = () if run.is_invalid else (*jobs, *run.other_jobs)
     page = paged(call, jobs, lambda job: workflow_job(store, run, store.checks[job]))
     return replace(page, body={"total_count": len(jobs), "jobs": page.body})
 
@@ -71,6 +72,8 @@ def rerun(call: Call) -> Outcome:
     run = _find_run(call)
     if call.store.newest_job(run).status != "completed":
         raise Refusal(403, "This workflow is already running")
+    if run.is_invalid:
+        raise Refusal(403, "This workflow run cannot be retried")
     return changed(workflows.rerun(call.store, call.by, run, call.now), 201, {})
 
 
@@ -90,6 +93,6 @@ def _find_run(call: Call) -> WorkflowRun:
 def _find_job(call: Call) -> tuple[WorkflowRun, CheckRun]:
     job_id = call.number("job_id")
     for run in call.store.workflows.values():
-        if run.repo == call.repo.id and job_id in run.jobs:
+        if run.repo == call.repo.id and job_id in (*run.jobs, *run.other_jobs):
             return run, call.store.checks[job_id]
     raise not_found()

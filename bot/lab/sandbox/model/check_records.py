@@ -8,8 +8,15 @@ CONCLUSIONS = (
 )  # fmt: skip
 """How a check or a workflow can end."""
 NEVER_STARTED, OUT_OF_TIME = "never_started", "out_of_time"
-JOB_ENDINGS = {NEVER_STARTED: "failure", OUT_OF_TIME: "cancelled"}
-"""Two more ways for a workflow to end, with the conclusion that GitHub shows for each."""
+INVALID_FILE = "invalid_file"
+CONTINUED_ON_ERROR = "continued_on_error"
+JOB_ENDINGS = {
+    NEVER_STARTED: "failure",
+    OUT_OF_TIME: "cancelled",
+    INVALID_FILE: "failure",
+    CONTINUED_ON_ERROR: "failure",
+}
+"""More ways for a workflow to end, each with the conclusion of its job."""
 STATES = ("error", "failure", "pending", "success")
 """Those of a commit status."""
 
@@ -63,6 +70,14 @@ class CheckRun:
     external_id: str = ""
     output: Output = Output()
     actions: tuple[Button, ...] = ()
+    run: int | None = None
+    """The id of the workflow run whose job it is."""
+    continues_on_error: bool = False
+
+    @property
+    def run_conclusion(self) -> str | None:
+        """The conclusion of the workflow run that this job decides."""
+        return "success" if self.continues_on_error else self.conclusion
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +118,7 @@ class Queued:
 
 @dataclass(frozen=True, slots=True)
 class WorkflowRun:
-    """A run of GitHub Actions with one job. ``number`` counts the runs of one workflow.
+    """A run of GitHub Actions that one job decides. ``number`` counts the runs of one workflow.
 
     ``jobs``: the id of the job in each attempt, oldest first. A job has the id and the state of its check run.
     """
@@ -117,3 +132,7 @@ class WorkflowRun:
     at: Instant
     number: int
     jobs: tuple[int, ...]
+    other_jobs: tuple[int, ...] = ()
+    """The jobs beside that one, as in a matrix. They are not run again."""
+    is_invalid: bool = False
+    """Whether its file is invalid. GitHub then shows no job and no check, and names the run after the file."""

@@ -62,6 +62,7 @@ def check_run(store: Store, one: CheckRun) -> Json:
         f"{api_url(store, repo)}/check-runs/{one.id}",
         f"{web_url(store, repo)}/runs/{one.id}",
     )
+    job_page = f"{web_url(store, repo)}/actions/runs/{one.run}/job/{one.id}" if one.run else None
     return {
         "id": one.id,
         "node_id": node_id("CR", one.id),
@@ -70,7 +71,7 @@ def check_run(store: Store, one: CheckRun) -> Json:
         "external_id": one.external_id,
         "url": url,
         "html_url": page,
-        "details_url": one.details_url or page,
+        "details_url": one.details_url or job_page or page,
         "status": one.status,
         "conclusion": one.conclusion,
         "started_at": iso(one.started_at),

@@ -34,7 +34,7 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
     below = ("jobs", "logs", "artifacts", "cancel", "rerun")
     return {f"{name}_url": f"{url}/{name}" for name in below} | {
         "id": one.id,
-        "name": one.name,
+        "name": _path(one) if one.is_invalid else one.name,
         "node_id": node_id("WFR", one.id),
         "head_branch": branch_name(store, one.repo, one.head_sha),
         "head_sha": one.head_sha,
@@ -44,7 +44,7 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
         "run_attempt": attempt,
         "event": one.event,
         "status": job.status,
-        "conclusion": job.conclusion,
+        "conclusion": job.run_conclusion,
         "workflow_id": make_workflow_id(one),
         "workflow_url": f"{api}/actions/workflows/{make_workflow_id(one)}",
         "check_suite_id": suite,
@@ -75,7 +75,7 @@ def workflow_job(store: Store, run: WorkflowRun, job: CheckRun) -> Json:
         "node_id": node_id("CR", job.id),
         "run_id": run.id,
         "run_url": f"{api}/actions/runs/{run.id}",
-        "run_attempt": run.jobs.index(job.id) + 1,
+        "run_attempt": run.jobs.index(job.id) + 1 if job.id in run.jobs else 1,
         "workflow_name": run.name,
         "name": job.name,
         "head_branch": branch_name(store, run.repo, run.head_sha),

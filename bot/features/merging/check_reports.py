@@ -1,0 +1,112 @@
+"""Asks GitHub which checks a commit has and which it should have, and has them judged. Its coroutines raise Outage.
+
+All requests are conditional, so asking again costs nothing of the rate limit while nothing changes.
+"""
+
+from collections.abc import Sequence
+
+from bot.features.merging.ci_results import CiResults, fetch_ci_results
+from bot.features.merging.remote_repository import MergeablePull, RemoteRepository
+from bot.frozen import dataclass, replace
+from bot.github import ci
+from bot.github.objects import to_instant
+from bot.state.check_judge import (
+    CheckOutcome,
+    CheckReport,
+    CheckResult,
+    judge_checks,
+    list_required_checks,
+    list_usual_checks,
+    may_lack_usual_check,
+)
+from bot.vocabulary import FOREVER
+
+RECENT_PULLS_TO_SAMPLE = 5
+"""The number of other pull requests from which ecos learns which checks to expect."""
+RECENT_PULLS_TO_LIST = 20
+"""The number of pull requests from which those are chosen."""
+_EVENTS_WITHOUT_PUSH = ("dynamic", "schedule", "workflow_dispatch", "issues", "issue_comment")
+"""The usual events whose runs are on the newest commit of the default branch, although it did not cause them."""
+
+
+@dataclass(frozen=True, slots=True)
+class PullChecks:
+    """The checks of a pull request's head, with their judgment."""
+
+    report: CheckReport
+    results: CiResults
+    required: tuple[str, ...]
+    """The names of the checks that the rules of its base require."""
+
+    def is_contradicted_by(self, pull: MergeablePull) -> bool:
+        """Return whether GitHub says that a check of ``pull`` has not passed, while ecos sees only passes."""
+        is_unexplained = pull.mergeable_state == "unstable" and not self.results.explains_unstable
+        return is_unexplained and self.report.outcome is CheckOutcome.PASSED
+
+
+async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository) -> PullChecks:
+    """Judge the head of ``pull``. It must have the required checks, and those that all recent pull requests had."""
+    results = await fetch_ci_results(pull.head_commit, remote)
+    checks: Sequence[CheckResult] = results.checks
+    has_skipped = any(check.outcome is CheckOutcome.SKIPPED for check in checks)
+    if has_skipped:
+        checks = await _mark_results_of_draft(checks, pull, remote)
+    required = await remote.fetch_required_checks(pull.base_name)
+    expected = list_required_checks(
+        (name for name in required if not ci.is_own_check(name)), checks
+    )
+    if pull.meets_branch_rules:
+        # GitHub has seen the others pass: ecos may not read them, or they are on the trial merge.
+        present = {check.key for check in checks}
+        expected = [check for check in expected if check.key in present]
+    if not judge_checks(checks).failed:
+        expected += await _fetch_usual_checks(pull, checks, remote, minds_drafts=has_skipped)
+    return PullChecks(judge_checks(checks, expected), results, required)
+
+
+async def fetch_branch_commit_report(
+    commit: str, remote: RemoteRepository, earlier_commits: Sequence[str] = ()
+) -> CheckReport:
+    """Judge a commit of a default branch. It must have the checks that all ``earlier_commits`` of that branch had."""
+    results, *history = [
+        (await fetch_ci_results(sha, remote, ignored_events=_EVENTS_WITHOUT_PUSH)).checks
+        for sha in (commit, *earlier_commits)
+    ]
+    return judge_checks(results, list_usual_checks(history, results))
+
+
+async def _fetch_usual_checks(
+    pull: MergeablePull,
+    results: Sequence[CheckResult],
+    remote: RemoteRepository,
+    *,
+    minds_drafts: bool,
+) -> list[CheckResult]:
+    """Fetch the checks that recent pull requests had. Stop as soon as ``results`` can lack none of them."""
+    others = [
+        other
+        for other in await remote.fetch_recent_pulls(RECENT_PULLS_TO_LIST)
+        if other.number != pull.number and other.head and other.base_name == pull.base_name
+    ]
+    # A night leaves many drafts, and some checks do not run on those.
+    samples = [other for other in others if not other.draft] or others
+    history: list[Sequence[CheckResult]] = []
+    for other in samples[:RECENT_PULLS_TO_SAMPLE]:
+        checks = (await fetch_ci_results(other.head_commit, remote)).checks
+        # What runs when a pull request is closed cannot come before a merge.
+        closed_at = to_instant(other.closed_at) if other.closed_at else FOREVER
+        earlier = [check for check in checks if check.began <= closed_at]
+        if minds_drafts:
+            earlier = await _mark_results_of_draft(earlier, other, remote)
+        history.append(earlier)
+        if not may_lack_usual_check(history, results):
+            break
+    return list_usual_checks(history, results)
+
+
+async def _mark_results_of_draft(
+    results: Sequence[CheckResult], pull: MergeablePull, remote: RemoteRepository
+) -> list[CheckResult]:
+    """Return ``results``, with ``on_draft`` set for those that began before ``pull`` was ready for review."""
+    ready_at = FOREVER if pull.draft else await remote.fetch_ready_time(pull.number)
+    return [replace(check, on_draft=check.began <= ready_at) for check in results]

@@ -1,0 +1,60 @@
+"""Applies ``--despite-checks-of``, and writes the command that overrides the checks of a pull request."""
+
+from collections.abc import Collection, Iterable
+
+from bot.frozen import replace
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, PinnedPull
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+from bot.vocabulary import IssueId, ItemState
+
+
+def waive_checks(
+    pulls: Iterable[PinnedPull], waived: Collection[IssueId]
+) -> tuple[PinnedPull, ...]:
+    """Return ``pulls``, of which those in ``waived`` are to be merged despite their checks."""
+    return tuple(replace(pinned, despite_checks=pinned.pull in waived) for pinned in pulls)
+
+
+def list_stray_waivers(
+    waived: Iterable[IssueId], pulls: Collection[IssueId], state: State
+) -> tuple[IssueId, ...]:
+    """List the ``waived`` items that are not among ``pulls``. Merged ones may stay, so a command can be repeated."""
+    return tuple(
+        item
+        for item in waived
+        if item not in pulls and not has_state(item, ItemState.MERGED, state)
+    )
+
+
+def format_waiver_command(pull: IssueId, audience: Audience) -> str:
+    """Write the command that repeats the last request with ``pull``, and merges that one despite its checks.
+
+    Readers on GitHub get a comment for the thread of that request, and others a command for the terminal.
+    """
+    state = audience.state
+    requests = MERGE_REQUESTS.of(state)
+    items = [
+        item
+        for item, request in requests.items()
+        if audience.can_see_item(item) and any(pinned.pull == pull for pinned in request.pulls)
+    ]
+    item = max(items, key=lambda item: requests[item].entry, default=pull)
+    is_comment = audience.where is not None
+
+    def format_item(named: IssueId) -> str:
+        ref = get_issue_ref(state, named)
+        return str(ref) if is_comment else f'"{ref}"'
+
+    command = "/ecos merge" if is_comment else f"ecos merge {format_item(item)}"
+    if item == pull:
+        return f"{command} --despite-checks"
+    options = [
+        f"--despite-checks-of {format_item(pinned.pull)}"
+        for pinned in requests[item].pulls
+        if pinned.pull == pull or (pinned.despite_checks and pinned.stage is not MergeStage.MERGED)
+        if audience.can_see_item(pinned.pull)
+    ]
+    return " ".join((command, *options))
