@@ -71,6 +71,7 @@ class FakeGitOrigin:
     environment: dict[str, str] = field(default_factory=ISOLATED_GIT_ENVIRONMENT.copy)
     pulls: dict[str, PullRequest] = field(default_factory=dict)
     """The newest pull request of each branch, by the branch's name."""
+    default_branch: str = "main"
 
     def __post_init__(self) -> None:
         self.bare, self.person = self.folder / "origin.git", self.folder / "person"
@@ -88,7 +89,8 @@ class FakeGitOrigin:
 
     async def fetch_repository(self, repo):
         return msgspec.convert(
-            {"id": 7, "clone_url": self.url, "default_branch": "main"}, RemoteRepository
+            {"id": 7, "clone_url": self.url, "default_branch": self.default_branch},
+            RemoteRepository,
         )
 
     async def find_branch_pull(self, repo, branch):

@@ -9,9 +9,14 @@ import pytest
 
 from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
+from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import ContentRefused, NeedsPerson, PullClosed
 from bot.runner.pulls import PullRequest
+from bot.text.secrets import SecretScanner
+from bot.vocabulary import IssueRef
+from tests.github.tiny_server import Say, TinyServer
 from tests.runner.git.origin import (
+    REPO,
     FakeGitOrigin,
     commit_files,
     publish_changes,
@@ -22,6 +27,7 @@ from tests.runner.git.origin import (
 
 pytestmark = pytest.mark.anyio
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
+PLAN_BRANCH = "ecos/plan-9"
 
 
 @pytest.fixture
@@ -92,17 +98,21 @@ async def test_work_that_changed_after_its_check_is_not_published(origin):
 
 
 @posix
-async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_before(origin):
+@pytest.mark.parametrize("moment", ["after the last fetch", "during the push"])
+async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_before(
+    origin, moment
+):
+    fetch_hook = origin.folder / "pack"
+    write_script(fetch_hook, 'exec "$@"')
+    origin.configure(f"[uploadpack]\npackObjectsHook = {fetch_hook}\n")
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"private.txt": "private"})
-    # The signing program runs between the last fetch and the push.
+    origin.push("main", {"a.txt": "something to fetch\n"})
     write_script(
-        origin.folder / "sign",
-        f"git --git-dir='{origin.bare}' branch --force {work.branch} main; cat >/dev/null\n"
-        r"printf '\n[GNUPG:] SIG_CREATED \n' >&2; echo signature",
+        origin.bare / "hooks/pre-receive" if moment == "during the push" else fetch_hook,
+        f'unset GIT_QUARANTINE_PATH; git branch --force {work.branch} main~; exec "$@"',
     )
-    origin.configure(f"[commit]\ngpgsign\n[gpg]\nprogram = {origin.folder / 'sign'}\n")
-    await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
+    await publish_workspace(work, {"b.txt": "b"})
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
@@ -242,3 +252,121 @@ async def test_file_that_a_person_removed_from_manually_pushed_work_is_not_resto
     await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
 
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
+
+
+async def test_work_without_edits_pushes_only_a_merge_of_a_base_that_has_moved(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b"})
+    history = origin.history(work.branch)
+    await publish_workspace(work)
+    assert origin.history(work.branch) == history
+
+    base = origin.push("main", {"theirs.txt": "theirs"})
+    await work.prepare()
+    await publish_workspace(work)
+    assert base in origin.history(work.branch)
+
+    origin.push(work.branch, {"b.txt": "untested"})
+    assert not await publish_changes(work, await work.collect_changes())
+
+
+async def open_joint_workspace(origin):
+    run_git_command(origin.bare, "branch", PLAN_BRANCH, "main")
+    origin.push(PLAN_BRANCH, {"a.txt": "of the plan\n"})
+    return await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", joint=PLAN_BRANCH)
+
+
+async def test_plan_branch_gets_a_clean_merge_of_its_base_only_with_work_and_apart_from_it(origin):
+    work = await open_joint_workspace(origin)
+    base = origin.push("main", {"theirs.txt": "theirs"})
+    await work.prepare()
+    await publish_workspace(work)
+    assert base not in origin.history(PLAN_BRANCH)
+
+    await publish_workspace(work, {"b.txt": "b"})
+    assert run_git_command(origin.bare, "rev-parse", f"{PLAN_BRANCH}~^2") == base
+
+
+async def test_plan_branch_gets_no_commit_with_the_markers_of_a_resolved_conflict(origin):
+    work = await open_joint_workspace(origin)
+    origin.push("main", {"a.txt": "theirs\n"})
+    assert await work.prepare() == ("a.txt",)
+    await publish_workspace(work, {"a.txt": "both\n"})
+    assert "<<<" not in run_git_command(origin.bare, "log", "-p", "-m", PLAN_BRANCH)
+
+
+async def test_work_is_not_pushed_to_a_plan_branch_that_was_merged_and_deleted_meanwhile(origin):
+    work = await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", joint=PLAN_BRANCH)
+    await work.prepare()
+    origin.pulls[PLAN_BRANCH] = PullRequest(2, "merged", base="main")
+    await publish_workspace(work, {"b.txt": "b"})
+    assert origin.branches() == [f"{PLAN_BRANCH}-2", "main"]
+
+
+@posix
+async def test_unacknowledged_push_to_a_plan_branch_is_not_repeated_after_a_revert(origin):
+    work = await open_joint_workspace(origin)
+    await work.prepare()
+    hook = origin.bare / "hooks/reference-transaction"
+    write_script(hook, '[ "$1" != committed ] || kill -9 $PPID')
+    with pytest.raises(Outage):
+        await publish_workspace(work, {"private.txt": "private"})
+    hook.unlink()
+    origin.push(PLAN_BRANCH, {"private.txt": None})
+    await publish_workspace(work)
+    assert origin.files(PLAN_BRANCH) == ["a.txt"]
+
+
+async def test_work_is_not_pushed_to_its_earlier_branch_once_that_is_the_default_branch(origin):
+    run_git_command(origin.bare, "branch", "ecos/1-old-title", "main")
+    origin.default_branch = "ecos/1-old-title"
+    with pytest.raises(Outage, match="default branch"):
+        await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
+    assert origin.files(origin.default_branch) == ["a.txt"]
+
+
+@posix
+async def test_secret_is_masked_in_the_commit_message_and_in_githubs_refusal(origin):
+    secret = "made-up-7c41d09e5b"
+    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([secret])))
+    write_files(work.path, {"b.txt": "b"})
+    changes = await work.collect_changes()
+    commit = await work.build_commit(changes, f"Use {secret}")
+    assert secret not in run_git_command(work.shared_objects_folder.parent, "show", commit)
+
+    write_script(origin.bare / "hooks/pre-receive", f"echo 'push protection: {secret}'; exit 1")
+    with pytest.raises(ContentRefused, match=r"push protection: \*\*\*$"):
+        await work.publish(changes, commit)
+
+
+async def test_push_restores_no_deleted_tag_and_is_not_signed_despite_the_users_git_config(origin):
+    origin.configure("[push]\nfollowTags = true\ngpgSign = true\n")
+    run_git_command(origin.bare, "tag", "-m", "Withdrawn", "v1", "main")
+    work = await origin.open_prepared_workspace()
+    run_git_command(origin.bare, "tag", "--delete", "v1")
+    await publish_workspace(work, {"b.txt": "b"})
+    assert run_git_command(origin.bare, "tag") == ""
+
+
+@posix
+@pytest.mark.parametrize("status", [302, 401])
+async def test_git_follows_no_redirect_and_asks_no_credential_helper(origin, status):
+    async def refuse(_):
+        return Say(status, headers={"WWW-Authenticate": "Basic", "Location": "/elsewhere"})
+
+    write_script(origin.folder / "helper", "echo username=ann; echo password=made-up")
+    origin.configure(f"[credential]\nhelper = {origin.folder / 'helper'}\n")
+    origin.environment["no_proxy"] = "*"
+    async with TinyServer(refuse) as server:
+        origin.url = f"{server.url}/acme/api.git"
+        with pytest.raises(Outage, match="cannot clone"):
+            await origin.open_prepared_workspace()
+    assert len(server.asked) == 1
+
+
+async def test_work_that_undoes_a_persons_change_of_a_workflow_is_left_to_a_person(origin):
+    run_git_command(origin.bare, "branch", "ecos/1-add-it", "main")
+    origin.push("ecos/1-add-it", {".github/workflows/ci.yml": "safer"})
+    work = await origin.open_prepared_workspace()
+    with pytest.raises(NeedsPerson):
+        await publish_workspace(work, {".github/workflows/ci.yml": "on: push\n"})
