@@ -26,6 +26,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shell import Sandbox
+from bot.lab.sandbox.workflow_rights import find_missing_workflow_right
 from bot.runner.git.program import check_git_version
 from bot.vocabulary import RepoId, RepoName, UserId
 
@@ -70,16 +71,18 @@ class GitServer:
             answer = await asyncio.to_thread(run)
         else:
             tags = self.git.read_refs(repo, TAGS)
-            answer = refuse_push(self.git, repo, self.rules, body) or run()
-            self._read_branches(repo, pusher)
+            missing_right = find_missing_workflow_right(self.box.world.store, pusher)
+            rules = replace(self.rules, missing_workflow_right=missing_right)
+            answer = refuse_push(self.git, repo, rules, body) or run()
+            self._read_branches(repo, pusher.user)
             if self.git.read_refs(repo, TAGS) != tags:
-                self._blame(pusher, "tags were changed")
+                self._blame(pusher.user, "tags were changed")
         if lists and (service == PUSH or "version=2" not in version):
             answer = b"%04x# service=%b\n0000%b" % (len(service) + 15, service.encode(), answer)
         kind = f"application/x-{service}-{'advertisement' if lists else 'result'}"
         return Response(answer, headers={"content-type": kind})
 
-    def _admit(self, http: Request, service: str) -> tuple[RepoId, UserId | None]:
+    def _admit(self, http: Request, service: str) -> tuple[RepoId, AsUser | None]:
         """The repository, and who pushes if it is a push. Raises Refusal."""
         store = self.box.world.store
         caller = caller_of(store, http.headers, self.box.clock())
@@ -98,7 +101,7 @@ class GitServer:
             raise Refusal(403, "Write access to repository not granted.")
         allow(store, store.users[caller.user], repo, acts.Push)
         check_token(self.box.world.faults, [("contents", "write")])
-        return repo.id, caller.user
+        return repo.id, caller
 
     def write_branches(self, repo: RepoId) -> None:
         """Bring git's branches to where the world has them."""

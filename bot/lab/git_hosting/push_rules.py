@@ -8,6 +8,7 @@ from tempfile import TemporaryDirectory
 
 from bot.lab.git_hosting.repositories import HEADS, Repositories
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
+from bot.lab.sandbox.workflow_rights import WORKFLOW_FOLDER, MissingWorkflowRight
 from bot.vocabulary import RepoId
 
 _FLUSH = b"0000"
@@ -24,13 +25,15 @@ class PushRules:
     private_addresses: tuple[str, ...] = ()
     """E-mail addresses that the newest commit may not have."""
     protected_branches: tuple[str, ...] = ()
+    missing_workflow_right: MissingWorkflowRight | None = None
+    """What the pusher's token lacks. The server sets it for each push."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Violation:
     reason: str
     """What git shows beside ``[remote rejected]``."""
-    message: str
+    message: str = ""
 
 
 def refuse_push(git: Repositories, repo: RepoId, rules: PushRules, request: bytes) -> bytes | None:
@@ -74,6 +77,9 @@ def _find_violations(
         )
     if sha == NO_COMMIT:
         return
+    if rules.missing_workflow_right:
+        for path in _list_new_workflows(run, sha):
+            yield _Violation(rules.missing_workflow_right.describe_refusal(path))
     if rules.private_addresses:
         addresses = run("log", "-1", "--format=%ae %ce", sha).decode().split()
         if {*addresses} & {*rules.private_addresses}:
@@ -100,6 +106,19 @@ def _find_violations(
                 )
 
 
+def _list_new_workflows(run: Callable[..., bytes], sha: str) -> list[str]:
+    """Return the paths of the workflows in ``sha`` that no branch has with the same path and content."""
+
+    def list_rows(commit: str) -> set[str]:
+        listing = run("ls-tree", "-rz", commit, WORKFLOW_FOLDER)
+        return {*listing.decode(errors="replace").split("\0")[:-1]}
+
+    rows = list_rows(sha)
+    for tip in run("rev-parse", "--branches").decode().split():
+        rows -= list_rows(tip)
+    return sorted(row.partition("\t")[2] for row in rows)
+
+
 def _read_new_files(run: Callable[..., bytes], sha: str) -> Iterator[tuple[str, bytes]]:
     """Yield the path and content of each version of a file that no branch has yet."""
     objects = run("rev-list", "--objects", sha, "--not", "--branches")
@@ -117,7 +136,8 @@ def _write_answer(refs: list[str], violation: _Violation) -> bytes:
     lines = ["unpack ok\n", *(f"ng {ref} {violation.reason}\n" for ref in refs)]
     status = b"".join(_frame_packet(line.encode()) for line in lines) + _FLUSH
     message = f"error: {violation.message}\n".encode()
-    return _frame_packet(b"\2" + message) + _frame_packet(b"\1" + status) + _FLUSH
+    message_packet = _frame_packet(b"\2" + message) if violation.message else b""
+    return message_packet + _frame_packet(b"\1" + status) + _FLUSH
 
 
 def _frame_packet(data: bytes) -> bytes:

@@ -14,6 +14,8 @@ from bot.vocabulary import Instant, UserId
 
 LONGEST_JWT_S = 600
 """GitHub accepts an App's JWT for at most ten minutes."""
+_SCOPED_TOKEN_KINDS = {"ghp_": "a Personal Access Token", "gho_": "an OAuth App"}
+"""What GitHub calls the tokens that have scopes, by their prefix."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +43,8 @@ class AsNobody:
 @dataclass(frozen=True, slots=True)
 class AsUser:
     user: UserId
+    scoped_token_kind: str | None = None
+    """What GitHub calls the token, if it is of a kind that has scopes."""
 
     def __str__(self) -> str:
         return f"user:{self.user}"
@@ -66,7 +70,7 @@ def caller_of(store: Store, headers: Mapping[str, str], now: Instant) -> Caller:
         return AsInstallation(token)
     user = store.user_tokens.get(credential)
     if user is not None:
-        return AsUser(user)
+        return AsUser(user, _SCOPED_TOKEN_KINDS.get(credential[:4]))
     if credential.count(".") != 2 or credential.startswith("ghs_"):
         raise Refusal(401, "Bad credentials")
     _check_jwt(store.app, credential, now)
@@ -76,7 +80,7 @@ def caller_of(store: Store, headers: Mapping[str, str], now: Instant) -> Caller:
 def build_scope_headers(store: Store, headers: Mapping[str, str]) -> dict[str, str]:
     """Return the header with the scopes of a classic or OAuth token. Other tokens have none."""
     token = headers.get("authorization", "").rpartition(" ")[2]
-    if token.startswith(("ghp_", "gho_")) and token in store.user_tokens:
+    if token[:4] in _SCOPED_TOKEN_KINDS and token in store.user_tokens:
         return {"x-oauth-scopes": ", ".join(store.token_scopes)}
     return {}
 

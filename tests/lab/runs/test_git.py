@@ -3,6 +3,7 @@
 import asyncio
 import subprocess
 from base64 import b64decode
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -354,3 +355,42 @@ async def test_a_history_of_thousands_of_commits_replaces_the_default_branch(
         assert (await checkout.api(f"/compare/{root}...main")).json()["ahead_by"] == count + 1
         assert lab.files("api") == {"list.txt": "A\nb\nc\nd\ne\n"}
         assert lab.faults() == []
+
+
+@pytest.mark.long
+async def test_token_without_the_scope_pushes_only_workflows_that_a_branch_has(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str]
+) -> None:
+    path = ".github/workflows/tests.yml"
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.commit_entries({path: Entry(b"on: push\n", Mode.FILE)})
+        await checkout.git("push", "origin", "HEAD:with-scope")
+        lab.stage.world.store = replace(lab.stage.world.store, token_scopes=("repo",))
+        await checkout.git("push", "origin", "HEAD:copy")
+
+        await checkout.commit_entries({path: Entry(b"on: pull_request\n", Mode.FILE)})
+        with pytest.raises(subprocess.CalledProcessError):
+            await checkout.git("push", "origin", "HEAD:copy")
+
+        assert (
+            "[remote rejected] HEAD -> copy (refusing to allow a Personal Access Token "
+            f"to create or update workflow `{path}` without `workflow` scope)"
+        ) in capfd.readouterr().err
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
+async def test_closing_word_in_a_commit_closes_its_issue_at_the_merge(
+    tmp_path: Path, method: str
+) -> None:
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+        lab.open("api", "Capitals")
+        number = await checkout.propose("work", "Fixes #1")
+        lab.act(acts.MarkReady(USER, API, number))
+        assert (await checkout.api("/issues/1")).json()["state"] == "open"
+
+        assert (await checkout.merge(number, method)).status_code == 200
+
+        assert (await checkout.api("/issues/1")).json()["state"] == "closed"

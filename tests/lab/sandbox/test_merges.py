@@ -69,3 +69,11 @@ ecosystem:
     with pytest.raises(Refusal, match="squash is not allowed"):
         world.act(acts.MergePull("anna", WAZAA, 1, squash=True), START)
     assert world.act(acts.MergePull("anna", WAZAA, 1), START).kind == "issue-merged"
+
+
+def test_ruleset_shows_its_merge_methods_and_refuses_the_others(world):
+    anna = person(configure(world, rule_merge_methods=("squash",)), "anna")
+    [rule] = anna.json("GET", "/repos/gerivdb/WAZAA/rules/branches/main")
+    assert rule["parameters"]["allowed_merge_methods"] == ["squash"]
+    assert anna.status("PUT", f"{PULL}/merge", {}) == 405
+    assert anna.status("PUT", f"{PULL}/merge", {"merge_method": "squash"}) == 200

@@ -21,6 +21,7 @@ from bot.lab.sandbox.shapes.diff import list_changed_files
 from bot.lab.sandbox.shapes.pull import branch_of, listed_pull, pull_request
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.user import simple_user
+from bot.lab.sandbox.workflow_rights import check_workflow_changes
 from bot.vocabulary import Permission
 
 
@@ -73,6 +74,7 @@ def merge(call: Call) -> Outcome:
     updaters = call.repo.updaters if branch.into == call.repo.default_branch else None
     if updaters is not None and call.by.user not in updaters:
         raise Refusal(405, "Repository rule violations found\n\nCannot update this protected ref.")
+    check_workflow_changes(store, call.caller, branch)
     options = MergeOptions(
         method,
         call.body.get("commit_title"),

@@ -96,7 +96,7 @@ class Store:
     authorized: Map[str, Authorization] = Map()
     user_tokens: Map[str, UserId] = Map()
     token_scopes: tuple[str, ...] = ("repo", "workflow")
-    """The scopes that answers name for people's classic tokens. They are not enforced."""
+    """The scopes of people's classic and OAuth tokens. Only ``workflow`` is enforced."""
     deliveries: Map[DeliveryId, Delivery] = Map()
     open_items: Map[RepoId, int] = Map()
     last_numbers: Map[RepoId, int] = field(default_factory=Map)
