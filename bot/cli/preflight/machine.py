@@ -195,14 +195,14 @@ class _BranchCommit(GitHubShape):
 
 
 class _ShownBranch(GitHubShape):
-    commit: _BranchCommit
+    commit: _BranchCommit | None = None
 
 
 async def _fetch_tip(parts: RunnerParts, repository: str, branch: str) -> str | None:
     """Ask GitHub for the newest commit of ``branch``, which an empty repository lacks. Raises Outage."""
     call = Call(None, "GET", f"/repos/{repository}/branches/{reader.quote_path_segment(branch)}")
     shown = reader.parse_if_present(await parts.pulls.github.send(call), _ShownBranch, "a branch")
-    return shown.commit.sha if shown else None
+    return shown.commit.sha if shown and shown.commit else None
 
 
 def _check_programs(parts: RunnerParts) -> list[PreflightFinding]:
