@@ -10,6 +10,8 @@ from enum import StrEnum
 from bot.frozen import dataclass, replace
 from bot.vocabulary import Instant
 
+RECENT_PULLS_TO_SAMPLE = 5
+"""The number of other pull requests from which ecos learns which checks to expect."""
 MAX_CHECK_NAME_LENGTH = 100
 CheckKey = int | str
 """What is the same for a check on every commit: the id of a workflow, whose runs may differ in name, or else a name."""

@@ -14,13 +14,13 @@ import click
 
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
-from bot.cli.client.service import fetch_bot_report, read_live_facts
+from bot.cli.client.service import STOPPED_BOT_REPORT, fetch_bot_report, read_live_facts
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
-from bot.cli.plans.review import show_review
+from bot.cli.plans.review import add_current_checks, show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs
@@ -214,8 +214,11 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value
         if isinstance(message, PlanShown):
-            live = read_live_facts(fetch_bot_report(environment))
+            report = fetch_bot_report(environment)
+            live = read_live_facts(report)
             reply["review"] = describe_review(message.item, audience, audience.language, live)
+            if report is not STOPPED_BOT_REPORT:
+                add_current_checks(reply["review"], environment)
         if not ledger.state.applied:
             print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
         return reply

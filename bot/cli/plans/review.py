@@ -1,17 +1,37 @@
 """Prints what ``ecos plan`` says below the merge order: what each pull request brings, and what is missing."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
+from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.checks.plan import SHORT_SHA_LENGTH
 from bot.features.checks.review import Json
+from bot.features.merging.arguments import JudgeChecks
+from bot.features.merging.operations import CHECKS_OPERATION
+from bot.record.plain import to_plain
 from bot.state.feature_tables.merges import MergeStage
 
+CHECKS_TIMEOUT_SECONDS = 15
 _FLAW_SENTENCES = {
     "changes_requested": "Changes are requested.",
     "has_conflict": "It has a conflict with its base.",
     "needs_retest": "It is to be tested again, since what it builds on has changed.",
 }
+
+
+def add_current_checks(review: Json, environment: Mapping[str, str]) -> None:
+    """Replace the stored results in ``review`` with the checks as the running bot would judge them for a merge."""
+    rows = review["pull_requests"]
+    pulls = tuple(f"{row['item']['repository']}#{row['item']['number']}" for row in rows)
+    environment = {**environment, "ECOS_REQUEST_DEADLINE": str(CHECKS_TIMEOUT_SECONDS)}
+    try:
+        judged = call_as_operator(environment, CHECKS_OPERATION, JudgeChecks(pulls))
+    except (Outage, Misconfigured, UserMistake):
+        return  # The stored results stay, and are marked as such. An older bot lacks the operation.
+    for row, summary in zip(rows, judged.summaries, strict=True):
+        if summary:
+            row["checks"] = to_plain(summary)
 
 
 def show_review(review: Json) -> None:
@@ -83,8 +103,14 @@ def _describe_merge(merge: Json, name: str) -> str:
 
 def _describe_checks(checks: Json) -> str:
     results = [f"{failure['name'] or 'a check'} failed" for failure in checks["failed"]]
+    results += (f"{name} is running" for name in checks["running"])
+    results += (f"{name} was skipped" for name in checks["skipped"])
+    results += (f"{name} has not come" for name in checks["missing"])
+    if checks["is_unstable"]:
+        results.append("one that ecos does not see has not passed")
     if checks["passed"]:
-        results.append(f"{checks['passed']} passed")
+        caveat = "" if checks["judged_head"] else " (GitHub was not asked for others)"
+        results.append(f"{checks['passed']} passed{caveat}")
     return ", ".join(results) or "none has finished"
 
 

@@ -1,4 +1,4 @@
-"""Fetches the commits and diffs of pull requests from GitHub, and caches them by commit. It checks no rights."""
+"""Fetches the commits, diffs and checks of pull requests from GitHub, and caches them. It checks no rights."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable
@@ -11,6 +11,8 @@ from bot.dashboard.page import BotParts, PageData
 from bot.dashboard.review.diffs import describe_files, reveal_hidden_characters
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.errors import Outage
+from bot.features.merging.arguments import CheckSummary
+from bot.features.merging.check_summary import fetch_check_summary
 from bot.github.files.comparison import (
     MAX_COMPARISON_FILES,
     CommitComparison,
@@ -21,12 +23,16 @@ from bot.github.files.comparison import (
     read_comparison,
     read_pull_commit_range,
 )
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.vocabulary import InstallationId, IssueId, RepoId, RepoName
 
 MAX_CACHED_RESULTS = 300
 """The most diffs and pull requests in the cache. The least recently used are evicted first."""
 HEAD_CACHE_MS = 60_000
 """For this long GitHub is not asked again for a pull request's head, unless ecos hears of a push."""
+CHECKS_CACHE_MS = 10_000
+"""For this long GitHub is not asked again for a pull request's checks, unless ecos hears of a result."""
 Result = TypeVar("Result")
 
 
@@ -60,6 +66,15 @@ class DiffFetcher:
         ends = await self._get_or_fetch(version, partial(self._fetch_base_and_head, pull))
         key = pull, ends.base.sha, ends.head.sha
         return await self._get_or_fetch(key, partial(self._compare_base_and_head, pull, ends))
+
+    async def fetch_checks(
+        self, pull: IssueId, head: str, audience: Audience
+    ) -> CheckSummary | None:
+        """Fetch how the checks of ``pull`` stand, whose newest commit is thought to be ``head``."""
+        parts = self._parts
+        version = pull, head, CI_RUNS.of(parts.state).get(pull), parts.now() // CHECKS_CACHE_MS
+        send = parts.calls.ports.github.send
+        return await self._get_or_fetch(version, partial(fetch_check_summary, pull, audience, send))
 
     async def fetch_diff(self, repo: RepoId, commit: ComparedCommit) -> PageData:
         """Fetch what ``commit`` itself changes."""

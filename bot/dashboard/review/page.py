@@ -1,4 +1,4 @@
-"""Adds GitHub's diffs and the viewer's buttons to the review of a plan."""
+"""Adds GitHub's diffs and checks, and the viewer's buttons to the review of a plan."""
 
 import asyncio
 from contextlib import suppress
@@ -13,7 +13,9 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review import describe_review
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.merging.arguments import CheckSummary
 from bot.github.files.comparison import ComparedCommit
+from bot.record.plain import to_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.model import State
@@ -56,6 +58,7 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         await asyncio.gather(
             *(_add_changes(row, pull, changes, viewer.audience.state) for row, pull in fetches)
         )
+        await asyncio.gather(*(_add_checks(row, pull, changes, viewer) for row, pull in fetches))
 
     with suppress(TimeoutError):
         await wait_for(add_all_changes(), DIFF_TIMEOUT_SECONDS)
@@ -117,12 +120,20 @@ async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher, state
         )
 
 
+async def _add_checks(row: PageData, pull: IssueId, changes: DiffFetcher, viewer: Viewer) -> None:
+    """Replace the stored results in ``row`` with the checks as a merge would judge them now."""
+    with suppress(Outage):
+        summary = await changes.fetch_checks(pull, row["head"], viewer.audience)
+        if summary and summary.judged_head == row["head"]:
+            row["checks"] = to_plain(summary)
+
+
 def _add_branch(row: PageData, branch: BranchChanges, *, is_tested: bool) -> None:
     """Update ``row`` with the current head and diff from GitHub. The results of checks on an earlier head do
     not count.
     """
     if row["head"] != branch.head:
-        row["checks"] = {"passed": 0, "failed": []}
+        row["checks"] = to_plain(CheckSummary())
     row.update(head=branch.head, diff=branch.diff, more_commits=branch.more_commits)
     delivered = {delivery["commit"] for delivery in _list_deliveries(row)}
     row["has_untested_commits"] = bool(delivered) and branch.head not in delivered and not is_tested

@@ -6,6 +6,7 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 from typing import Any
 
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
+from bot.features.merging.check_summary import summarize_stored_checks
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import MergePreview, list_pulls_in_cycle, preview_merge
 from bot.features.merging.texts import describe_stage, explain_cycle, explain_merging_alone
@@ -15,10 +16,9 @@ from bot.features.runs.turns.texts import describe_turn
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep
-from bot.record.snapshots import RunSnapshot
+from bot.record.plain import to_plain
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_head_runs
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.merges import find_merge_request
@@ -122,7 +122,6 @@ def _describe_pull(
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
     state = audience.state
-    ci_runs = list_head_runs(pull, state)
     branches = BRANCHES.of(state).get(pull)
     head = find_head_commit(pull, state)
     flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
@@ -144,14 +143,7 @@ def _describe_pull(
             if result.moved_pins
         ],
         "side_branch": bool(branches and branches.base),
-        "checks": {
-            "passed": sum(not ci_run.failed for ci_run in ci_runs),
-            "failed": [
-                _describe_failed_check(ci_run, pull, audience)
-                for ci_run in ci_runs
-                if ci_run.failed
-            ],
-        },
+        "checks": to_plain(summarize_stored_checks(pull, audience)),
         "stopped": step in preview.order.stopped,
         "left_out": _explain_omission(pull, preview, audience, language),
         "waits_for": [_describe_dependency(wait, audience) for wait in step.waits],
@@ -230,15 +222,6 @@ def _describe_test_result(result: CommitResult | None, audience: Audience) -> Js
         "base": result.base,
         "siblings": siblings,
         "only_in_workspace": result.only_in_workspace,
-    }
-
-
-def _describe_failed_check(run: RunSnapshot, pull: IssueId, audience: Audience) -> Json:
-    repository = audience.state.repositories[pull.repo].snapshot.name
-    return {
-        "name": _read_text(run.name, audience),
-        "url": f"{audience.pages}/{repository}/{run.page_path}",
-        "caused_by_change": blame_failure(run) is CheckFailureCause.WORK,
     }
 
 

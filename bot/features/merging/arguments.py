@@ -83,3 +83,44 @@ class RequestMerge:
     releases: tuple[NamedRelease, ...] = ()
     despite_checks_of: tuple[str, ...] = ()
     """The pull requests to merge despite their checks, if that is not to hold for all."""
+
+
+@dataclass(frozen=True, slots=True)
+class JudgeChecks:
+    """Asks how the checks of ``pulls`` stand on GitHub now."""
+
+    pulls: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class FailedCheckRow:
+    """A check that ended and did not pass."""
+
+    name: str
+    url: str
+    caused_by_change: bool
+
+
+@dataclass(frozen=True, slots=True)
+class CheckSummary:
+    """How the checks of a pull request stand. They allow its merge if it has nothing but passed ones."""
+
+    passed: int = 0
+    failed: tuple[FailedCheckRow, ...] = ()
+    running: tuple[str, ...] = ()
+    skipped: tuple[str, ...] = ()
+    """The expected checks that were skipped."""
+    missing: tuple[str, ...] = ()
+    """The expected checks that have not come."""
+    is_unstable: bool = False
+    """Whether GitHub says that a check has not passed, while ecos sees only passes."""
+    judged_head: str | None = None
+    """The commit that GitHub was asked about. If it was not asked, only passed and failed checks are known."""
+
+
+@dataclass(frozen=True, slots=True)
+class JudgedChecks:
+    """The answer to ``JudgeChecks``."""
+
+    summaries: tuple[CheckSummary | None, ...]
+    """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""

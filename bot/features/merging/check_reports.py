@@ -1,6 +1,6 @@
 """Asks GitHub which checks a commit has and which it should have, and has them judged. Its coroutines raise Outage.
 
-All requests are conditional, so asking again costs nothing of the rate limit while nothing changes.
+The client sends ETags, so reading an unchanged answer again does not count against the hourly rate limit.
 """
 
 from collections.abc import Sequence
@@ -11,6 +11,7 @@ from bot.frozen import dataclass, replace
 from bot.github import ci
 from bot.github.objects import to_instant
 from bot.state.check_judge import (
+    RECENT_PULLS_TO_SAMPLE,
     CheckOutcome,
     CheckReport,
     CheckResult,
@@ -21,10 +22,8 @@ from bot.state.check_judge import (
 )
 from bot.vocabulary import FOREVER
 
-RECENT_PULLS_TO_SAMPLE = 5
-"""The number of other pull requests from which ecos learns which checks to expect."""
 RECENT_PULLS_TO_LIST = 20
-"""The number of pull requests from which those are chosen."""
+"""The number of pull requests from which the samples are chosen."""
 _EVENTS_WITHOUT_PUSH = ("dynamic", "schedule", "workflow_dispatch", "issues", "issue_comment")
 """The usual events whose runs are on the newest commit of the default branch, although it did not cause them."""
 

@@ -3,7 +3,13 @@
 from functools import partial
 
 from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
-from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
+from bot.features.merging.arguments import (
+    JudgeChecks,
+    JudgedChecks,
+    ListMerge,
+    MergeList,
+    RequestMerge,
+)
 
 
 def _make_list_handler(parts: HandlerParts) -> Handler[ListMerge, MergeList]:
@@ -19,6 +25,20 @@ def _make_request_handler(parts: HandlerParts) -> Handler[RequestMerge, bool]:
     return partial(request_merge_for_terminal, parts[Calls])
 
 
+def _make_checks_handler(parts: HandlerParts) -> Handler[JudgeChecks, JudgedChecks]:
+    from bot.features.merging.tools.service import judge_checks_for_terminal
+
+    return judge_checks_for_terminal
+
+
+CHECKS_OPERATION = Operation(
+    "merge.checks",
+    JudgeChecks,
+    JudgedChecks,
+    _make_checks_handler,
+    OperationEffect.READS,
+    slow=True,
+)
 LIST_OPERATION = Operation(
     "merge.list", ListMerge, MergeList, _make_list_handler, OperationEffect.READS, slow=True
 )

@@ -1,13 +1,21 @@
 """The table of the newest CI results, with the rule for what a failure is blamed on. ``features/ci`` writes it."""
 
+from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
+from bot.state.check_judge import (
+    RECENT_PULLS_TO_SAMPLE,
+    CheckOutcome,
+    CheckReport,
+    CheckResult,
+    judge_checks,
+)
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import FOREVER, IssueId, RepoId
+from bot.vocabulary import FOREVER, IssueId, RepoId, TextId
 
 CI_RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
 """For each pull request, the newest run of each workflow, check and status on its newest commit, sorted.
@@ -85,7 +93,37 @@ def has_passed_all_checks(pull: IssueId, state: State) -> bool:
 
     Checks that are still running are not known, and so are not considered.
     """
-    return bool(list_head_runs(pull, state)) and not list_failed_head_runs(pull, state)
+    report = judge_stored_checks(pull, state)
+    return bool(report.passed) and report.outcome is CheckOutcome.PASSED
+
+
+def judge_stored_checks(
+    pull: IssueId,
+    state: State,
+    expected: Iterable[RunSnapshot] = (),
+    read_text: Callable[[TextId], str | None] = lambda _: None,
+) -> CheckReport:
+    """Judge the stored results of the newest commit of ``pull``. An ``expected`` check that still runs is missing."""
+    return judge_checks(
+        [convert_stored_run(run, read_text) for run in list_head_runs(pull, state)],
+        [convert_stored_run(run, read_text) for run in expected],
+    )
+
+
+def convert_stored_run(run: RunSnapshot, read_text: Callable[[TextId], str | None]) -> CheckResult:
+    """Return ``run`` as the judge of checks takes it. Only a failed run has a name."""
+    name = read_text(run.name) if run.name else None
+    outcome = CheckOutcome.FAILED if run.failed else CheckOutcome.PASSED
+    return CheckResult(run.workflow, name or "", outcome, run.began, run.page_path)
+
+
+def list_recent_runs(repo: RepoId, state: State) -> list[RunSnapshot]:
+    """List the runs on the last earlier commits of pull requests in ``repo``, or else those of its default branch."""
+    stored = CI_RUNS.of(state).get(make_repository_item_id(repo), ())
+    runs = sorted((run for run in stored if run.kind is not RunKind.GATE), key=lambda run: -run.at)
+    of_pulls = [run for run in runs if not run.on_default]
+    commits = [*dict.fromkeys(run.commit for run in of_pulls)][:RECENT_PULLS_TO_SAMPLE]
+    return [run for run in of_pulls if run.commit in commits] or runs
 
 
 def needs_person_to_rerun(run: RunSnapshot) -> bool:

@@ -3,14 +3,18 @@
 The terminal and the dashboard share this module. Its coroutines raise Outage.
 """
 
+import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
+    CheckSummary,
+    JudgeChecks,
+    JudgedChecks,
     ListMerge,
     MergeList,
     MergeListRow,
@@ -18,6 +22,7 @@ from bot.features.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
+from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
@@ -50,6 +55,7 @@ from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, IssueRef, Language
 
+MAX_PULLS_JUDGED_AT_ONCE = 4
 STANDS_BACK_MESSAGE = (
     "This installation stands back for another one. Merge there, or run `ecos takeover`."
 )
@@ -86,6 +92,22 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         releases=arguments.releases,
         waived=waived,
     )
+
+
+async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> JudgedChecks:
+    """Judge the checks of pull requests for ``ecos plan``. Raises UserMistake."""
+    audience = _make_audience(caller)
+    slots = asyncio.Semaphore(MAX_PULLS_JUDGED_AT_ONCE)
+
+    async def try_fetch_summary(pull: IssueId) -> CheckSummary | None:
+        try:
+            async with slots:
+                return await fetch_check_summary(pull, audience, caller.ports.github.send)
+        except Outage:
+            return None
+
+    pulls = [*map(caller.resolve_item, arguments.pulls)]
+    return JudgedChecks(tuple(await asyncio.gather(*map(try_fetch_summary, pulls))))
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:

@@ -1,14 +1,12 @@
 """Says whose turn it is at an open pull request."""
 
 from bot.features.runs.turn import TurnCause
-from bot.record.snapshots import RunKind
 from bot.state.feature_tables.ci_runs import (
-    CI_RUNS,
     CheckFailureCause,
     blame_failure,
+    judge_stored_checks,
     list_failed_head_runs,
-    list_head_runs,
-    make_repository_item_id,
+    list_recent_runs,
 )
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
@@ -60,13 +58,12 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
 def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
     """Return whether the recent head of ``pull`` lacks a check that its repository has had.
 
-    The state has only the checks that have ended.
+    The state has only the checks that have ended. So each recent check counts here, even if not all pull requests
+    had it: it may be running.
     """
     if now - state.headed.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
         return False
-    earlier_runs = CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ())
-    expected = {run.workflow for run in earlier_runs if run.kind is not RunKind.GATE}
-    return not expected.issubset(run.workflow for run in list_head_runs(pull, state))
+    return bool(judge_stored_checks(pull, state, list_recent_runs(pull.repo, state)).missing)
 
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
