@@ -91,7 +91,8 @@ def _judge_blocked(candidate: MergeCandidate, checks: PullChecks) -> Hold:
     absent = [
         check for check in list_required_checks(checks.required, ()) if check.key not in present
     ]
-    if absent and (report.running or not _is_overdue(candidate)):
+    may_still_come = report.running or checks.results.open_gates or not _is_overdue(candidate)
+    if absent and may_still_come:
         return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, absent, report.running)
     unmet = list_check_names([*_list_failed_required(checks), *absent])
     note = MergeNote(MergeCause.REQUIRED_CHECKS_FAILED, unmet) if unmet else None

@@ -105,7 +105,9 @@ def describe_stage(
     ``command`` is what this reader can run to see the dependencies.
     """
     if pinned.note:
-        return explain_note(pinned.note, pinned.pull, audience, language)
+        reason = explain_note(pinned.note, pinned.pull, audience, language)
+        has_expired = pinned.stage is MergeStage.EXPIRED
+        return TEXTS[language].expired(reason=reason) if has_expired else reason
     has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
     is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
     if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (

@@ -143,7 +143,7 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
     if not audience.state.policy.merge:
         return Hold(MergeStage.TURNED_OFF)
     if candidate.now >= candidate.request.at + REQUEST_LIFETIME:
-        return Hold(MergeStage.EXPIRED)
+        return Hold(MergeStage.EXPIRED, pinned.note)
     expected_merges = [*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()]
     if await is_any_obstacle_unmet(
         list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send

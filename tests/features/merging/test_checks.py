@@ -305,7 +305,7 @@ def test_name_of_a_check_stays_text_in_the_report_and_on_the_review_page(languag
 
 
 @pytest.mark.long
-def test_hour_of_waiting_for_a_missing_check_costs_little_of_the_rate_limit():
+def test_hour_of_waiting_for_a_missing_check_takes_a_bounded_number_of_requests():
     desk = MergeHarness()
     for number in range(EARLIER, EARLIER + 6):
         desk.act(replace(OPEN_EARLIER, number=number, head=f"earlier-{number}"))
@@ -320,3 +320,12 @@ def test_hour_of_waiting_for_a_missing_check_costs_little_of_the_rate_limit():
     ]
     assert desk.list_stages(FIRST) == ["waiting"]
     assert len(requests) < 700
+
+
+def test_merge_waits_while_the_required_job_of_ecos_action_has_not_passed():
+    desk = MergeHarness()
+    desk.act(acts.RequireCheck("anna", REPO, "ecos / gate"))
+    desk.act(end_run("ecos", "failure", job="ecos / gate"))
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == ["waiting"]
+    assert "requires: `ecos / gate`" in read_note(desk)

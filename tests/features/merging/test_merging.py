@@ -132,6 +132,7 @@ def test_pull_request_without_checks_merges_only_in_a_repository_without_ci():
     desk.die()
     desk.settle()
     assert desk.list_stages()[-1] == "expired"
+    assert "has not come: `build`" in desk.read_thread()
 
 
 @pytest.mark.parametrize("stage", ["protected", "behind"])
