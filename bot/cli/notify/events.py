@@ -54,8 +54,21 @@ class Event:
 def list_events(needs: Iterable[Entry], audience: Audience) -> list[Event]:
     """List the current events, whether or not the user has been told of them."""
     work = OpenWork(audience)
-    events = (_convert_need(entry, work) for entry in needs)
+    events = (_convert_need(entry, work) for entry in _split_half_merges(needs))
     return [*filter(None, events), *_find_ended_merges(audience)]
+
+
+def _split_half_merges(needs: Iterable[Entry]) -> Iterator[Entry]:
+    """Replace each half-merged plan with the reviews of its pull requests, which are news after a repair.
+
+    The stop itself has the event of its request.
+    """
+    for entry in needs:
+        if entry.half_merge is None:
+            yield entry
+            continue
+        for pull in entry.half_merge.stopped:
+            yield Entry(entry.key, Wait.REVIEW, pull, entry.since)
 
 
 def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
@@ -76,7 +89,7 @@ def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
         keys=frozenset({entry.key}),
         item=entry.item,
         since=entry.since,
-        is_fault=entry.rule not in _QUESTIONS,
+        is_fault=entry.rule not in (*_QUESTIONS, Wait.BRANCH_RED, Wait.BRANCH_UNTESTED),
         is_being_retried=_is_being_retried(entry, work),
     )
 

@@ -21,6 +21,7 @@ from bot.state.feature_tables.ci_runs import (
     needs_person_to_rerun,
 )
 from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.model import State
 from bot.text.plain import truncate_line
@@ -88,7 +89,7 @@ def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> Aware
         ):
             return AwarenessRuleId.BASE_FAILS
         case CheckFailureCause.BASE_PASSED | CheckFailureCause.DEPENDENCY_MERGED if (
-            needs_person_to_rerun(run)
+            needs_person_to_rerun(run) and not is_held_by_library_branch(pull, state)
         ):
             return AwarenessRuleId.RERUN
         case _:

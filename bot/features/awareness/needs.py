@@ -6,6 +6,12 @@ A need is something at which work stops until a person acts. The other signals a
 from collections.abc import Collection, Iterator, Sequence
 from enum import StrEnum
 
+from bot.features.awareness.merges import (
+    HalfMerge,
+    describe_half_merge,
+    find_half_merges,
+    find_harmful_landings,
+)
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import (
     MAX_NAMED_ITEMS,
@@ -24,7 +30,7 @@ from bot.features.awareness.stalls import group_stalls
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.pin_texts import describe_pin_stage
-from bot.features.merging.texts import describe_stage
+from bot.features.merging.texts import describe_harm, describe_stage
 from bot.features.runs.limits import build_budget
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
@@ -41,6 +47,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.landings import BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state, list_repair_causes
@@ -58,6 +65,9 @@ class Wait(StrEnum):
 
     STANDS_BACK = "stands-back"
     OUT_OF_REACH = "out-of-reach"
+    BRANCH_RED = "branch-red"
+    BRANCH_UNTESTED = "branch-untested"
+    HALF_MERGED = "half-merged"
     PAUSED = "paused"
     STOPPED = "stopped"
     MANUAL_STEP = "manual-step"
@@ -94,6 +104,7 @@ class Entry:
     """How many issues of that plan are not part of the review yet."""
     review_url: str = ""
     """The address of that plan's review page, if a dashboard runs."""
+    half_merge: HalfMerge | None = None
 
 
 def list_needs(audience: Audience, live: LiveFacts) -> list[Entry]:
@@ -117,7 +128,11 @@ def collect_needs(
     work = OpenWork(audience)
     state = audience.state
     need_signals = [signal for signal in ranked_signals if signal.rule in BLOCKING_CONCERNS]
-    entries = [_build_signal_entry(signal, work) for signal in need_signals]
+    entries = [*_list_merge_needs(audience, within)]
+    left_behind = {
+        pull for entry in entries if entry.half_merge for pull in entry.half_merge.stopped
+    }
+    entries += [_build_signal_entry(signal, work) for signal in need_signals]
     if within is None:
         if unreachable_repositories := find_unreachable_repos(state.include_unreachable_repos()):
             key = _build_entry_key(Wait.OUT_OF_REACH, *sorted(unreachable_repositories))
@@ -146,11 +161,24 @@ def collect_needs(
     pulls -= {
         entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)
     }
-    entries += _list_reviews(find_pulls_awaiting_review(pulls, work, finder), finder, live)
+    entries += _list_reviews(
+        find_pulls_awaiting_review(pulls - left_behind, work, finder), finder, live
+    )
     for name, draft in find_proposals(audience, within):
         key = _build_entry_key(Wait.PROPOSAL, name)
         entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name))
     return entries
+
+
+def _list_merge_needs(audience: Audience, within: Collection[IssueId] | None) -> Iterator[Entry]:
+    """Yield an entry for each default branch that a merge has harmed, and for each half-merged plan."""
+    for pull, landing in find_harmful_landings(audience, within):
+        is_red = landing.findings.health is BranchHealth.RED
+        rule = Wait.BRANCH_RED if is_red else Wait.BRANCH_UNTESTED
+        yield Entry(_build_entry_key(rule, pull), rule, pull, landing.at)
+    for half in find_half_merges(audience, within):
+        key = _build_entry_key(Wait.HALF_MERGED, half.plan)
+        yield Entry(key, Wait.HALF_MERGED, half.plan, half.since, half_merge=half)
 
 
 def _build_stall_entry(subject: tuple[object, ...], turns: Sequence[Turn], work: OpenWork) -> Entry:
@@ -241,42 +269,57 @@ def describe_entry(
         limit = None if budget.pause else budget.exhausted_daily_limit
         text = texts.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
     else:
-        item = audience.render_item_link(entry.item) + audience.render_title(entry.item)
-        repository = state.repositories[entry.item.repo].snapshot.name
-        pages = f"{audience.pages}/{repository}"
-        number = entry.item.number
-        if entry.pulls:
-            text = texts.plan_review(
-                item=item,
-                name=str(audience.render_short_name(entry.item)),
-                pulls=_name_items(entry.pulls, audience, language),
-                unfinished=entry.unfinished_count,
-                address=Markdown(entry.review_url),
-            )
-        elif entry.rule is Wait.REVIEW:
-            address = Markdown(f"{pages}/pull/{number}")
-            text = _describe_review(entry.item, address, audience, language)
-        elif entry.rule is Wait.PIN:
-            words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
-            text = texts.pin(item=item, words=words or "")
-        elif entry.rule is Wait.REPAIR:
-            name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
-            text = texts.repair(item=item, name=name, profile=entry.turns[0].profile)
-        elif entry.rule is Wait.STALLED:
-            first, *others = entry.turns
-            text = texts.stalled(
-                text=render_turn(first, audience, language),
-                others=_name_items([turn.item for turn in others], audience, language),
-            )
-        elif entry.rule is Wait.MANUAL_STEP:
-            text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
-        elif entry.rule is Wait.PROPOSAL:
-            comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
-            address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
-            text = texts.proposal(item=item, draft=entry.name, address=address)
-        else:
-            text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)))
+        text = _describe_item_entry(entry, audience, language)
     return str(texts.with_more(text=text, more=more))
+
+
+def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -> Markdown:
+    """Render an entry that is about an item, and is no signal."""
+    assert entry.item is not None
+    texts = TEXTS[language]
+    state = audience.state
+    item = audience.render_item_link(entry.item) + audience.render_title(entry.item)
+    repository = state.repositories[entry.item.repo].snapshot.name
+    pages = f"{audience.pages}/{repository}"
+    number = entry.item.number
+    if entry.half_merge:
+        text = describe_half_merge(entry.half_merge, audience, language)
+    elif entry.rule in (Wait.BRANCH_RED, Wait.BRANCH_UNTESTED):
+        text = Markdown(" ").join(
+            [item, describe_harm(entry.item, audience, language) or Markdown("")]
+        )
+    elif entry.pulls:
+        text = texts.plan_review(
+            item=item,
+            name=str(audience.render_short_name(entry.item)),
+            pulls=_name_items(entry.pulls, audience, language),
+            unfinished=entry.unfinished_count,
+            address=Markdown(entry.review_url),
+        )
+    elif entry.rule is Wait.REVIEW:
+        address = Markdown(f"{pages}/pull/{number}")
+        text = _describe_review(entry.item, address, audience, language)
+    elif entry.rule is Wait.PIN:
+        words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
+        text = texts.pin(item=item, words=words or "")
+    elif entry.rule is Wait.REPAIR:
+        name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
+        text = texts.repair(item=item, name=name, profile=entry.turns[0].profile)
+    elif entry.rule is Wait.STALLED:
+        first, *others = entry.turns
+        text = texts.stalled(
+            text=render_turn(first, audience, language),
+            others=_name_items([turn.item for turn in others], audience, language),
+        )
+    elif entry.rule is Wait.MANUAL_STEP:
+        text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
+    elif entry.rule is Wait.PROPOSAL:
+        comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
+        address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
+        text = texts.proposal(item=item, draft=entry.name, address=address)
+    else:
+        text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)))
+    return text
 
 
 def _name_items(items: Sequence[IssueId], audience: Audience, language: Language) -> Markdown:

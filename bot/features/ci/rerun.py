@@ -1,7 +1,7 @@
 """Re-runs a failed workflow of an agent's pull request when the pull request was not to blame for the failure.
 
 That is the case if the run never started, if the base has passed since, or if a dependency has been merged
-since.
+since and the checks of its default branch have ended.
 
 https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
 """
@@ -39,6 +39,7 @@ from bot.state.feature_tables.ci_runs import (
     blame_failure,
     list_failed_head_runs,
 )
+from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
@@ -81,7 +82,9 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
         if run.kind is not RunKind.WORKFLOW:
             continue
         blame = blame_failure(run)
-        if blame is CheckFailureCause.DEPENDENCY_MERGED:
+        if blame is CheckFailureCause.DEPENDENCY_MERGED and not is_held_by_library_branch(
+            pull, state
+        ):
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(
                 run.basis + RERUN_DELAY_AFTER_MERGE_MS
             )

@@ -3,13 +3,18 @@
 It asks the pull request's gate, which is the check of its dependencies.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import DependencyFindings, collect_dependency_findings
+from bot.orchestrator.say.dependency_findings import (
+    DependencyFindings,
+    collect_dependency_findings,
+    list_dependencies,
+)
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.landings import list_built_on
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
@@ -67,3 +72,29 @@ def list_merge_obstacles(
     gate = evaluate_gate_after(pull, merged, audience)
     open_items = [dependency.item for dependency in gate.open]
     return open_items + [note.origin.item for note in gate.misread]
+
+
+def select_prerequisites(
+    pull: IssueId, others: Sequence[IssueId], audience: Audience
+) -> tuple[IssueId, ...]:
+    """Return those pull requests of ``others``, merged or not, whose work ``pull`` needs directly.
+
+    A waiver does not change which code a runner has built ``pull`` on.
+    """
+    state = audience.state
+    needed = list_built_on(pull, state)
+    needed.update(need.item for need in list_dependencies(pull, audience) if not need.waived)
+    return tuple(
+        other
+        for other in others
+        if other != pull and needed & {other, *list_issues_of_pull(other, state)}
+    )
+
+
+def map_dependents(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, set[IssueId]]:
+    """Map each of ``pulls``, which are in merge order, to the later ones that need it, directly or not."""
+    dependents = {pull: set[IssueId]() for pull in pulls}
+    for position, pull in reversed(list(enumerate(pulls))):
+        for needed in select_prerequisites(pull, pulls[:position], audience):
+            dependents[needed] |= {pull, *dependents[pull]}
+    return dependents

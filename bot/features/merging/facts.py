@@ -1,5 +1,6 @@
 """The log entries about requests to merge, and how they change the state."""
 
+from bot.features.merging.landings.facts import store_landing
 from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
@@ -157,6 +158,7 @@ def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) ->
     if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
         ended = replace(pinned, stage=fact.stage, note=fact.note, merge_commit=fact.merge_commit)
         store_pinned_pull(branch, fact.item, ended, index)
+        store_landing(branch, ended, index, now)
 
 
 def _store_wait(branch: State, fact: MergeWaitNoted, index: Index, now: Instant) -> None:

@@ -2,21 +2,24 @@
 
 from bot.features.merging import commands, rules, write
 from bot.features.merging.facts import FOLDS
+from bot.features.merging.landings import facts as landings
+from bot.features.merging.landings.worker import LandingWatcher
 from bot.features.merging.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.merging.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 
 MERGING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=FOLDS,
-    tables=(MERGE_REQUESTS,),
+    folds=(*FOLDS, *landings.FOLDS),
+    tables=(MERGE_REQUESTS, LANDINGS),
     message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=LOG_DESCRIPTIONS,
+    log_descriptions=(*LOG_DESCRIPTIONS, *landings.LOG_DESCRIPTIONS),
     write_kinds=(write.WRITE,),
     receipt_handlers=(write.RECEIPT,),
-    rules=(rules.decide_merging,),
+    rules=(rules.decide_merging, landings.decide_landing),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
-    workers=(MergeWatcher,),
+    workers=(MergeWatcher, LandingWatcher),
 )

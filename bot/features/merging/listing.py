@@ -1,8 +1,10 @@
 """Lists what a request to merge would take, in order, and what it would leave out."""
 
 from collections.abc import Collection
+from dataclasses import field
 
 from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_unfinished_pulls
+from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.remote_repository import (
     MergeablePull,
     fetch_pull,
@@ -39,6 +41,7 @@ class MergeListing:
     caveats: tuple[MergeCaveat, ...] = ()
     is_merged: bool = False
     """Whether all the work is merged already."""
+    dependents: dict[IssueId, set[IssueId]] = field(default_factory=dict)
 
     def pin_pulls(self, state: State) -> tuple[PinnedPull, ...]:
         """Return the pull requests to merge, each fixed to its current head commit and base branch."""
@@ -49,6 +52,7 @@ class MergeListing:
                 remote_pull.base_name,
                 ready_at=Instant(0) if remote_pull.draft else ALREADY_READY,
                 is_for_side_branch=remote_pull.is_for_side_branch,
+                dependents=tuple(sorted(self.dependents.get(pull, ()))),
                 pins=tuple(
                     stand_in.pin
                     for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)
@@ -95,7 +99,8 @@ async def fetch_merge_listing(
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (*list_unfinished_pulls(pulls, state), *missing)
-    return MergeListing(pulls, left_out, caveats, is_merged)
+    dependents = map_dependents([pull for pull in shown if pull not in refused], audience)
+    return MergeListing(pulls, left_out, caveats, is_merged, dependents)
 
 
 async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, send: Send) -> bool:

@@ -17,6 +17,7 @@ from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.state.views import get_issue_ref
@@ -104,6 +105,8 @@ def describe_stage(
 
     ``command`` is what this reader can run to see the dependencies.
     """
+    if harm := describe_harm(pinned.pull, audience, language):
+        return harm
     if pinned.note:
         reason = explain_note(pinned.note, pinned.pull, audience, language)
         has_expired = pinned.stage is MergeStage.EXPIRED
@@ -118,6 +121,26 @@ def describe_stage(
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
     return TEXTS[language].stage(stage=pinned.stage.value, command=command)
+
+
+def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+    """Say that the merge of ``pull`` has turned its default branch red, or was overtaken by a push, if it has."""
+    landing = LANDINGS.of(audience.state).get(pull)
+    if landing is None:
+        return None
+    findings = landing.findings
+    failed = findings.checks if findings.health is BranchHealth.RED else ()
+    if not (failed or landing.was_overtaken):
+        return None
+    repository = audience.state.repositories[pull.repo].snapshot.name
+    return TEXTS[language].merged_with_harm(
+        branch=findings.branch,
+        commit=findings.commit[:7],
+        landed_on=findings.landed_on[:7],
+        judged=landing.judged_base[:7] if landing.was_overtaken else "",
+        failed=failed,
+        address=Markdown(f"{audience.pages}/{repository}/pull/{pull.number}"),
+    )
 
 
 def explain_note(
@@ -232,11 +255,17 @@ def _render_final_report(message: MergeFinished, audience: Audience) -> str:
     return _render_outcomes(message.pulls, audience)
 
 
+def _render_merged_pull(pull: IssueId, audience: Audience) -> str:
+    link = audience.render_item_link(pull)
+    harm = describe_harm(pull, audience, audience.language)
+    return f"{link} {harm}" if harm else link
+
+
 def _render_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
     merged = [
-        audience.render_item_link(pinned.pull)
+        _render_merged_pull(pinned.pull, audience)
         for pinned in pulls
         if pinned.stage is MergeStage.MERGED
     ]

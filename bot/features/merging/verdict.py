@@ -23,14 +23,23 @@ from bot.features.merging.dependencies import (
     list_issues_of_pull,
     list_items_finished_by,
     list_merge_obstacles,
+    select_prerequisites,
 )
 from bot.features.merging.facts import REQUEST_LIFETIME
+from bot.features.merging.landings.guard import judge_landings
 from bot.features.merging.pin_commit import moves_only_pins
 from bot.features.merging.remote_repository import (
     MergeablePull,
     RemoteRepository,
+    fetch_pull,
     find_remote_repository,
     is_any_obstacle_unmet,
+)
+from bot.features.merging.whole_plan import (
+    ClearanceTest,
+    do_checks_count_in_advance,
+    judge_related_pulls,
+    judge_stopped_dependents,
 )
 from bot.github.objects import to_instant
 from bot.github.pulls import Send
@@ -48,6 +57,35 @@ from bot.vocabulary import IssueId, ItemState, PinStage
 
 async def judge_candidate(candidate: MergeCandidate, send: Send) -> Verdict:
     """Return why the pull request waits or has ended, or else its next step."""
+    return await _judge_pull(candidate, send, _is_clear)
+
+
+async def judge_candidate_again(candidate: MergeCandidate, send: Send) -> Verdict:
+    """Repeat a recent verdict directly before its write. The related pull requests, which may be many, get one read."""
+    return await _judge_pull(candidate, send, _is_unchanged)
+
+
+async def _is_clear(candidate: MergeCandidate, send: Send) -> bool:
+    """Return whether the pull request can be merged, or waits only for its turn."""
+    verdict = await _judge_pull(candidate, send, None)
+    if isinstance(verdict, Hold):
+        return verdict.note is not None and verdict.note.cause is MergeCause.TURN
+    return isinstance(verdict, ReadyToMerge)
+
+
+async def _is_unchanged(candidate: MergeCandidate, send: Send) -> bool:
+    """Return whether nothing has ended the merge of a pull request that was clear a moment ago."""
+    remote_pull = await fetch_pull(candidate.pinned.pull, candidate.audience.state, send)
+    if remote_pull is None or remote_pull.draft:
+        return False
+    change = _find_change_since_request(candidate.pinned, remote_pull)
+    return not (change or await _find_reason_to_stop(candidate, send))
+
+
+async def _judge_pull(
+    candidate: MergeCandidate, send: Send, is_related_clear: ClearanceTest | None
+) -> Verdict:
+    """Judge the pull request, and with ``is_related_clear`` also those that must be able to merge with it."""
     pinned = candidate.pinned
     state = candidate.audience.state
     remote = find_remote_repository(pinned.pull.repo, state, send)
@@ -71,8 +109,13 @@ async def judge_candidate(candidate: MergeCandidate, send: Send) -> Verdict:
         return Hold(MergeStage.DRAFT) if pinned.ready_at else MarkReady()
     if candidate.now < pinned.ready_at + CHECKS_GRACE_PERIOD:
         return WAIT
-    if ahead := _select_dependencies(candidate, candidate.list_waiting_ahead()):
-        return Hold(MergeStage.WAITING, MergeNote(MergeCause.TURN, items=ahead))
+    if hold := await judge_landings(candidate, send):
+        return hold
+    if ahead := select_prerequisites(
+        pinned.pull, candidate.list_waiting_ahead(), candidate.audience
+    ):
+        turn = Hold(MergeStage.WAITING, MergeNote(MergeCause.TURN, items=ahead))
+        return await _judge_in_advance(candidate, remote_pull, remote) or turn
     if _has_unread_description(candidate, remote_pull) or await _has_open_dependency(
         candidate, send
     ):
@@ -83,7 +126,22 @@ async def judge_candidate(candidate: MergeCandidate, send: Send) -> Verdict:
     checks = await fetch_pull_checks(remote_pull, remote)
     if verdict := find_check_hold(candidate, remote_pull, checks):
         return verdict
+    if is_related_clear and (hold := await judge_related_pulls(candidate, is_related_clear, send)):
+        return hold
     return await _take_last_look(candidate, remote, checks, base_commit)
+
+
+async def _judge_in_advance(
+    candidate: MergeCandidate, remote_pull: MergeablePull, remote: RemoteRepository
+) -> Hold | None:
+    """Judge what can be known of a pull request while its dependencies are unmerged. They wait for this."""
+    if remote_pull.mergeable is None:
+        return WAIT
+    if do_checks_count_in_advance(candidate.pinned.pull, candidate.audience.state):
+        checks = await fetch_pull_checks(remote_pull, remote)
+        if hold := find_check_hold(candidate, remote_pull, checks):
+            return hold
+    return None
 
 
 async def _take_last_look(
@@ -144,6 +202,8 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
         return Hold(MergeStage.TURNED_OFF)
     if candidate.now >= candidate.request.at + REQUEST_LIFETIME:
         return Hold(MergeStage.EXPIRED, pinned.note)
+    if held_back := judge_stopped_dependents(candidate):
+        return held_back
     expected_merges = [*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()]
     if await is_any_obstacle_unmet(
         list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send

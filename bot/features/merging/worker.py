@@ -23,6 +23,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -42,6 +43,7 @@ class MergeWatcher(FeatureWorker):
         context = self._context
         changed = context.watch_state(MERGE_REQUESTS.of)
         context.watch_state(PULL_TESTS.of, changed)
+        context.watch_state(LANDINGS.of, changed)
         pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)
@@ -67,7 +69,8 @@ async def _advance_request(item: IssueId, context: WorkerContext) -> None:
     if request is None or context.is_upgrading or is_merge_under_way(item, state):
         return
     if not request.waiting_pulls:
-        await _log_step(MergeReportDue(item), context)
+        if not has_unread_landing(item, state):
+            await _log_step(MergeReportDue(item), context)
     elif not _is_other_merge_under_way(request, state):
         await _judge_waiting_pulls(item, request, context)
 

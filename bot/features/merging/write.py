@@ -18,8 +18,9 @@ from bot.features.merging.candidate import (
     ReadyToMerge,
 )
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
+from bot.features.merging.landings.facts import store_landing
 from bot.features.merging.remote_repository import RemoteRepository
-from bot.features.merging.verdict import judge_candidate
+from bot.features.merging.verdict import judge_candidate_again
 from bot.frozen import replace
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import build_repository_path
@@ -128,7 +129,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         call = await _build_call(
             action, candidate, RemoteRepository(send_and_record_time, task.installation, task.repo)
         )
-        verdict = await judge_candidate(candidate, send_and_record_time)
+        verdict = await judge_candidate_again(candidate, send_and_record_time)
     except Outage as outage:
         retry_at = Instant(
             response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)
@@ -255,6 +256,7 @@ def _record_outcome(
             pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit
         )
         store_pinned_pull(branch, action.asked, ended, index)
+        store_landing(branch, ended, index, now)
     elif action.is_draft and done.status:  # Without a status, it is still a draft.
         store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
 

@@ -6,7 +6,7 @@ https://docs.github.com/rest/git. ``tree.py`` builds the requests for a commit a
 from base64 import b64decode
 from typing import TypeVar
 
-from bot.github.files.comparison import CommitId
+from bot.github.files.comparison import CommitId, ComparedCommit
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
 from bot.github.reader import (
@@ -67,6 +67,12 @@ def read_parents(outcome: Outcome, commit: str) -> list[str] | None:
     if not commits or commits[0].sha != commit:
         return None
     return [parent.sha for parent in commits[0].parents]
+
+
+def read_first_commit(outcome: Outcome) -> ComparedCommit | None:
+    """Return the first commit of a list, or ``None`` if GitHub shows none. Raises Outage."""
+    commits = _parse_object(outcome, list[ComparedCommit], "a commit")
+    return commits[0] if commits else None
 
 
 def read_tree_entries(outcome: Outcome) -> list[TreeEntry] | None:

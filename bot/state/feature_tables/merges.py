@@ -54,6 +54,12 @@ class MergeCause(StrEnum):
     UNSTABLE = "unstable"
     TURN = "turn"
     GITHUB_REFUSED = "github-refused"
+    DEPENDENT_PENDING = "dependent-pending"
+    DEPENDENT_STOPPED = "dependent-stopped"
+    DEPENDENT_BROKEN = "dependent-broken"
+    BRANCH_PENDING = "branch-pending"
+    BRANCH_RED = "branch-red"
+    BRANCH_UNTESTED = "branch-untested"
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +110,8 @@ class PinnedPull:
     """The newest commit of ``base`` at ecos's last read before it sent the merge."""
     merge_commit: str = ""
     """The commit that the merge left on ``base``."""
+    dependents: tuple[IssueId, ...] = ()
+    """The pull requests of the plan that needed this one when it was listed, also those that were left out."""
 
     @property
     def has_stopped(self) -> bool:

@@ -5,10 +5,11 @@ from dataclasses import replace
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 
 
-def request_merge(harness, item):
+def request_merge(harness, item, *, settles=True):
     harness.policy = replace(harness.policy, merge=True)
     harness.die()
     harness.settle()
     rows = harness.ask(ListMerge(item)).pulls
     harness.ask(RequestMerge(item, tuple(ShownPull(row.item, row.head, row.base) for row in rows)))
-    harness.settle()
+    if settles:
+        harness.settle()

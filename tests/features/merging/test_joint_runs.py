@@ -10,6 +10,7 @@ from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
 from tests.features.merging.joint_runs_harness import request_merge
+from tests.features.merging.merging_harness import wait_for_merge_call
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
@@ -157,3 +158,23 @@ def test_issue_delayed_by_a_pending_merge_starts_after_the_merge():
     harness.settle()
     assert list_stages(harness) == ["merged"]
     assert harness.job().joint
+
+
+@pytest.mark.parametrize("by_hand", [False, True])
+def test_ci_runs_again_only_when_the_default_branch_of_the_library_has_passed(by_hand):
+    harness, first, _ = deliver_two(polls=True)
+    library = parse_issue_name(first)
+
+    def set_publishing(state):
+        harness.act(acts.SetStatus("anna", library.repo, "publish", state))
+
+    set_publishing("success")
+    if by_hand:
+        harness.act(acts.MergePull("anna", library.repo, library.number))
+    else:
+        request_merge(harness, harness.plan, settles=False)
+        wait_for_merge_call(harness)
+    for state, rerun_count in (("pending", 0), ("failure", 0), ("success", 1)):
+        set_publishing(state)
+        harness.settle()
+        assert len(list_reruns(harness)) == rerun_count

@@ -67,13 +67,13 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("stage", CHANGES)
-def test_changed_pull_request_stops_only_its_own_merge_and_those_of_its_dependents(stage):
+def test_changed_pull_request_stops_its_own_merge_and_those_of_its_library_and_dependent(stage):
     desk = start_waiting()
     CHANGES[stage](desk)
     desk.end_status()
     desk.settle()
-    assert desk.list_merged() == [FIRST]
-    assert desk.list_stages() == ["merged", stage, "dependency"]
+    assert desk.list_merged() == []
+    assert desk.list_stages() == ["dependency", stage, "dependency"]
     assert "Not merged:" in desk.read_last_comment()
 
 
@@ -126,6 +126,8 @@ def test_failed_workflow_of_another_name_stops_a_merge_unless_its_job_is_the_act
 def test_pull_request_without_checks_merges_only_in_a_repository_without_ci():
     desk = MergeHarness()
     desk.end_checks("WAZAA#30")
+    desk.merge(FIRST)
+    desk.merge(SECOND)
     desk.merge()
     assert desk.list_merged() == [FIRST, SECOND]
     desk.now += DAY
@@ -202,7 +204,7 @@ def test_pull_requests_are_merged_once_and_in_order_despite_a_crash_at_any_step(
 def test_pending_merge_resumes_after_a_restart_until_cancelled():
     desk = start_waiting()
     desk.die()
-    desk.end_status(FIRST)
+    desk.do(acts.MergePull, FIRST)
     desk.settle()
     assert desk.ask(RequestMerge(desk.plan, cancel=True))
     desk.end_status(SECOND, THIRD)
@@ -275,7 +277,7 @@ def test_merge_page_merges_only_the_commits_it_displayed():
     desk.settle()
     assert "Cancel the merge" in anna.html(page)
     anna.post(page, do="cancel")
-    assert desk.list_stages() == ["merged", "merged", "cancelled"]
+    assert desk.list_stages() == ["cancelled"] * 3
 
 
 @pytest.mark.parametrize(

@@ -105,6 +105,8 @@ def test_merge_cancellation_gets_one_reply_listing_the_already_merged_pull_reque
     desk = MergeHarness()
     desk.start_checks(SECOND, THIRD)
     desk.merge()
+    desk.do(acts.MergePull, FIRST)
+    desk.settle()
     desk.say("anna", desk.plan, "/ecos merge --cancel")
     desk.settle()
     replies = desk.read_thread().partition("/ecos merge --cancel")[2]

@@ -49,6 +49,7 @@ from bot.state.feature_tables.ci_runs import (
     list_failed_head_runs,
     needs_person_to_rerun,
 )
+from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.views import get_issue_ref
@@ -182,7 +183,9 @@ def describe_merge(
         pulls=tuple(to_merge),
         left_out=tuple(left_out),
         request=tuple(requested),
-        is_running=bool(request and request.waiting_pulls) or is_merge_under_way(item, state),
+        is_running=bool(request and request.waiting_pulls)
+        or is_merge_under_way(item, state)
+        or has_unread_landing(item, state),
         warnings=tuple(warnings),
         is_merged=listing.is_merged,
     )
@@ -274,7 +277,7 @@ def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     """Describe the stage of a pull request, or ask the reader to rerun its CI if only a person can do that."""
     say = TEXTS[language]
     state = audience.state
-    if pinned.stage is MergeStage.WAITING:
+    if pinned.stage is MergeStage.WAITING and not is_held_by_library_branch(pinned.pull, state):
         for run in list_failed_head_runs(pinned.pull, state):
             if blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED and needs_person_to_rerun(
                 run

@@ -11,6 +11,7 @@ from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.starting import get_item_language
 from bot.frozen import replace
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import LibraryPin, find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.pull_tests import (
     UNDELIVERED_RESULTS,
@@ -70,6 +71,8 @@ def list_pin_jobs(caller: Caller, profile: str) -> Iterator[types.PinJob]:
         head = _find_newest_head(pull, state)
         result = find_result_with_stand_ins(pull, head, state)
         if result is None or profile not in ("", result.profile) or pull.repo not in caller.works:
+            continue
+        if is_held_by_library_branch(pull, state):
             continue
         stage = find_pin_stage(pull, head, state)
         if stage is not None and stage in _STAGES_WITH_JOB and not _is_under_repair(pull, state):

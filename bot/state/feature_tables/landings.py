@@ -1,0 +1,100 @@
+"""The table of recent merges into default branches, and of what they did there. ``features/merging`` writes it."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.joint_runs import has_state, list_needed_pulls
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Index, Instant, IssueId, ItemState
+
+
+class BranchHealth(StrEnum):
+    """How a default branch is after a merge."""
+
+    UNREAD = "unread"
+    PENDING = "pending"
+    """A check runs, or is still expected."""
+    RED = "red"
+    """A check fails that did not fail before the merge."""
+    UNTESTED = "untested"
+    """The merge landed on another commit than ecos had judged, and no check vouches for the result."""
+    FINE = "fine"
+
+
+@dataclass(frozen=True, slots=True)
+class LandingFindings:
+    """What GitHub shows of a default branch after a merge."""
+
+    health: BranchHealth = BranchHealth.UNREAD
+    branch: str = ""
+    commit: str = ""
+    """The commit that the merge left on the branch."""
+    landed_on: str = ""
+    """The newest commit of the branch before the merge."""
+    checks: tuple[str, ...] = ()
+    """The names of the checks that are pending, or have turned red."""
+
+
+@dataclass(frozen=True, slots=True)
+class Landing:
+    """The merge of one pull request into a default branch."""
+
+    at: Instant
+    entry: Index
+    findings: LandingFindings
+    judged_base: str = ""
+    """The commit into which ecos meant to merge. It is empty after a merge by hand."""
+    plan: IssueId | None = None
+    """The plan whose request had this pull request together with ``others``."""
+    others: tuple[IssueId, ...] = ()
+
+    @property
+    def was_overtaken(self) -> bool:
+        """Whether somebody pushed to the branch between ecos's last read and its merge."""
+        return bool(self.judged_base) and self.findings.landed_on not in ("", self.judged_base)
+
+
+LANDINGS = FeatureTable("landings", IssueId, Landing, whole=True)
+"""The landing of each pull request that was merged during a request, or that an open one was built on."""
+
+
+def get_branch_health(merged: IssueId, state: State) -> BranchHealth:
+    landing = LANDINGS.of(state).get(merged)
+    return landing.findings.health if landing else BranchHealth.UNREAD
+
+
+def list_built_on(pull: IssueId, state: State) -> set[IssueId]:
+    """List the pull requests whose code a runner used for the work of ``pull``."""
+    stand_ins = list_stand_ins(pull, state.heads.get(pull, ""), state)
+    stood_in = {needed for stand_in in stand_ins for needed in stand_in.pulls}
+    return stood_in.union(list_needed_pulls(pull, state))
+
+
+def is_held_by_library_branch(pull: IssueId, state: State) -> bool:
+    """Return whether a re-run or a new pin of ``pull`` must wait for the default branch of what it was built on.
+
+    The checks there may be what publishes the library.
+    """
+    is_unsettled = any(
+        has_state(needed, ItemState.MERGED, state)
+        and get_branch_health(needed, state) not in (BranchHealth.FINE, BranchHealth.UNTESTED)
+        for needed in list_built_on(pull, state)
+    )
+    return is_unsettled and not any(
+        pinned.pull == pull and (request.despite_checks or pinned.despite_checks)
+        for request in MERGE_REQUESTS.of(state).values()
+        for pinned in request.waiting_pulls
+    )
+
+
+def has_unread_landing(item: IssueId, state: State) -> bool:
+    """Return whether ecos has yet to read where a merge of the request for ``item`` has landed."""
+    request = MERGE_REQUESTS.of(state).get(item)
+    return request is not None and any(
+        pinned.pull in LANDINGS.of(state)
+        and get_branch_health(pinned.pull, state) is BranchHealth.UNREAD
+        for pinned in request.pulls
+    )

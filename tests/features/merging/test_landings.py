@@ -1,0 +1,175 @@
+"""After a merge, ecos watches the default branch, holds the dependents, and tells the person of any harm."""
+
+import pytest
+
+from bot.cli.notify.events import list_events
+from bot.features.awareness.needs import Wait, describe_entry
+from bot.features.merging.arguments import RequestMerge
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule
+from bot.state.feature_tables.landings import LANDINGS
+from bot.vocabulary import DAY, Language
+from tests.dashboard.visitor import Visitor
+from tests.features.awareness.needs_harness import read_needs, view
+from tests.features.merging.desk import FIRST, PULLS, SECOND, MergeHarness, build_store
+from tests.features.merging.merging_harness import list_notes, push_to_main, wait_for_merge_call
+from tests.features.merging.pages_harness import locate
+from tests.replica.harness import parse_issue_name
+
+MERGE_NEEDS = (Wait.BRANCH_RED, Wait.BRANCH_UNTESTED, Wait.HALF_MERGED)
+LIBRARY = parse_issue_name(FIRST).repo
+
+
+def set_main_status(desk, state, name="ci"):
+    desk.act(acts.SetStatus("anna", LIBRARY, name, state))
+
+
+def merge_library(desk):
+    """Ask to merge the plan, and return soon after its first merge."""
+    desk.ask(RequestMerge(desk.plan, desk.list_shown()))
+    wait_for_merge_call(desk)
+    desk.wait(10_000)
+
+
+def start_with_green_main(**options):
+    desk = MergeHarness(**options)
+    set_main_status(desk, "success")
+    merge_library(desk)
+    return desk
+
+
+def read_merge_needs(desk, language=Language.ENGLISH):
+    return {
+        entry.rule: describe_entry(entry, view(desk), language=language)
+        for entry in read_needs(desk)
+        if entry.rule in MERGE_NEEDS
+    }
+
+
+def test_dependent_waits_while_a_check_of_the_new_main_is_expected_or_runs():
+    desk = start_with_green_main()
+    assert "on the default branch" in list_notes(desk)[SECOND]
+    set_main_status(desk, "pending")
+    desk.settle()
+    assert desk.list_merged() == [FIRST]
+    assert read_merge_needs(desk) == {}
+    set_main_status(desk, "success")
+    desk.settle()
+    assert desk.list_merged() == list(PULLS)
+
+
+def test_check_that_never_starts_on_the_new_main_is_given_up():
+    desk = start_with_green_main()
+    desk.settle()
+    assert desk.list_merged() == list(PULLS)
+
+
+def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
+    desk = start_with_green_main()
+    set_main_status(desk, "failure")
+    desk.settle()
+    commit = desk.world.store.issues[desk.id(FIRST)].branch.merged[:7]
+    push_to_main(desk, FIRST)
+    desk.now += 8 * DAY
+    desk.die()
+    desk.settle()
+    desk.merge()
+    assert desk.list_stages() == ["dependency", "dependency"]
+    for language in Language:
+        needs = read_merge_needs(desk, language)
+        assert list(needs) == [Wait.BRANCH_RED, Wait.HALF_MERGED]
+        assert all(commit in line for line in needs.values())
+    assert desk.id(SECOND) not in [entry.item for entry in read_needs(desk)]
+    events = list_events(read_needs(desk), view(desk))
+    assert sorted(event.kind for event in events) == ["branch-red", "merge-stopped"]
+    desk.says("anna", desk.plan, "/ecos track")
+    for page in ("/", locate("masters", desk)):
+        shown = Visitor(desk, "anna").html(page)
+        assert "Red after a merge" in shown
+        assert "Half merged" in shown
+
+    set_main_status(desk, "success")
+    desk.settle()
+    assert list(read_merge_needs(desk)) == [Wait.HALF_MERGED]
+    desk.merge()
+    assert desk.list_merged() == list(PULLS)
+    assert read_merge_needs(desk) == {}
+    assert desk.id(FIRST) not in LANDINGS.of(desk.state)
+
+
+@pytest.mark.parametrize("is_mended", [False, True])
+def test_request_goes_on_despite_checks_or_right_after_main_was_mended(is_mended):
+    desk = start_with_green_main(polls=is_mended)
+    set_main_status(desk, "failure")
+    desk.settle()
+    if is_mended:
+        set_main_status(desk, "success")
+    desk.merge(despite_checks=not is_mended)
+    assert desk.list_merged() == list(PULLS)
+
+
+def test_main_that_was_red_before_a_commit_without_checks_stops_nothing():
+    desk = MergeHarness()
+    set_main_status(desk, "failure")
+    push_to_main(desk, FIRST)
+    set_main_status(desk, "success", "docs")
+    merge_library(desk)
+    set_main_status(desk, "failure")
+    desk.settle()
+    assert desk.list_merged() == list(PULLS)
+    assert read_merge_needs(desk) == {}
+
+
+def test_run_that_a_later_push_has_cancelled_is_replaced_by_the_run_of_that_push():
+    desk = start_with_green_main()
+    set_main_status(desk, "success")
+    desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "cancelled"))
+    push_to_main(desk, FIRST)
+    desk.settle()
+    assert desk.list_stages() == ["merged", "waiting", "waiting"]
+    assert read_merge_needs(desk) == {}
+    desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "failure"))
+    desk.settle()
+    assert desk.list_stages() == ["merged", "dependency", "dependency"]
+
+
+def test_unexpected_failure_after_the_only_merge_needs_the_person():
+    desk = MergeHarness()
+    desk.merge(FIRST)
+    set_main_status(desk, "failure")
+    desk.settle()
+    assert list(read_merge_needs(desk)) == [Wait.BRANCH_RED]
+
+
+@pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
+def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_dependents(method):
+    faults = FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),))
+    desk = MergeHarness(store=build_store(merge_methods=(method,)), plan=faults)
+    for pull in (FIRST, SECOND):
+        desk.do(acts.Push, pull, {"second.py": "1"})
+    desk.ask(RequestMerge(desk.plan, desk.list_shown()))
+    wait_for_merge_call(desk)
+    pushed = push_to_main(desk, FIRST)
+    desk.settle()
+    assert desk.list_stages() == ["merged", "dependency", "dependency"]
+    assert pushed[:7] in desk.read_last_comment()
+    assert pushed[:7] in list_notes(desk)[FIRST]
+
+    desk.merge()
+    assert desk.list_merged() == list(PULLS)
+    assert list(read_merge_needs(desk)) == [Wait.BRANCH_UNTESTED]
+    if method == "merge":
+        set_main_status(desk, "success")
+    else:
+        push_to_main(desk, FIRST, "fix.py")
+    desk.settle()
+    assert read_merge_needs(desk) == {}
+
+
+def test_report_of_the_only_merge_says_that_a_push_came_first():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
+    wait_for_merge_call(desk)
+    push_to_main(desk, FIRST)
+    desk.settle()
+    assert "not tested before the merge" in desk.read_last_comment(FIRST)

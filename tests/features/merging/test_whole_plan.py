@@ -1,0 +1,103 @@
+"""A pull request is merged only if those that depend on it can follow."""
+
+import pytest
+
+from bot.features.merging.arguments import RequestMerge
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutBefore
+from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
+from tests.features.merging.merging_harness import (
+    list_notes,
+    push_to_main,
+    start_waiting,
+    wait_for_merge_call,
+)
+from tests.replica.harness import parse_issue_name
+
+
+def add_pull_to_plan(desk):
+    issue = parse_issue_name(desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}"))
+    desk.act(acts.OpenPull("anna", issue.repo, "More", f"Closes #{issue.number}", 950, {"b": "1"}))
+    desk.settle()
+    return "WAZAA#950"
+
+
+def make_last_pull_need(desk, item):
+    desk.rewrite("anna", THIRD, f"{desk.text(THIRD)}\n\nDepends on gerivdb/{item}")
+    desk.settle()
+
+
+def test_conflict_of_indirect_dependent_holds_library_but_not_unrelated_or_named_pull():
+    desk = MergeHarness()
+    unrelated = add_pull_to_plan(desk)
+    push_to_main(desk, THIRD, "a.py")
+    desk.merge()
+    assert desk.list_merged() == [unrelated]
+    assert f"{THIRD} depends on it" in list_notes(desk)[FIRST]
+    assert f'ecos merge "gerivdb/{FIRST}"' in list_notes(desk)[FIRST]
+    desk.merge(FIRST)
+    assert desk.list_merged() == [unrelated, FIRST]
+
+
+def test_library_waits_for_the_checks_of_a_draft_that_depends_on_it():
+    desk = MergeHarness(draft=True)
+    desk.start_checks(THIRD)
+    desk.merge()
+    assert desk.list_merged() == []
+    assert f"{THIRD} can merge too" in list_notes(desk)[FIRST]
+    desk.end_status(THIRD)
+    desk.settle()
+    assert desk.list_merged() == list(PULLS)
+
+
+def test_library_is_held_when_another_library_of_its_dependent_fails():
+    desk = MergeHarness()
+    other = add_pull_to_plan(desk)
+    make_last_pull_need(desk, other)
+    desk.end_checks(THIRD)
+    desk.end_checks(other, conclusion="failure")
+    desk.merge()
+    assert sorted(desk.list_stages()) == ["checks-failed", *["dependency"] * 3]
+
+
+def test_stopped_dependent_holds_library_although_its_dependency_is_gone():
+    desk = start_waiting()
+    desk.rewrite("anna", SECOND, "Closes nothing.")
+    desk.settle()
+    desk.do(acts.Push, SECOND)
+    desk.end_status()
+    desk.settle()
+    assert desk.list_stages()[0] == "dependency"
+
+
+def test_dependency_that_is_stated_after_the_request_holds_the_library_too():
+    desk = MergeHarness()
+    other = add_pull_to_plan(desk)
+    desk.start_checks(other, *PULLS)
+    desk.merge()
+    make_last_pull_need(desk, other)
+    desk.end_status(other)
+    desk.settle()
+    assert desk.list_merged() == []
+
+
+@pytest.mark.parametrize("flaw", ["", "has a conflict", "fails"])
+def test_dependent_that_is_left_out_holds_the_library_only_if_it_is_broken(flaw):
+    desk = MergeHarness()
+    make_last_pull_need(desk, "WAZAA#31")
+    if flaw == "fails":
+        desk.end_checks(THIRD, conclusion="failure")
+    elif flaw:
+        push_to_main(desk, THIRD, "a.py")
+    desk.merge()
+    assert desk.list_merged() == ([] if flaw else [FIRST, SECOND])
+    assert flaw in list_notes(desk)[FIRST]
+
+
+def test_repeated_merge_call_notices_a_new_commit_of_a_dependent():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk.ask(RequestMerge(desk.plan, desk.list_shown()))
+    wait_for_merge_call(desk)
+    desk.do(acts.Push, THIRD)
+    desk.settle()
+    assert desk.list_merged() == []
