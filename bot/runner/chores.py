@@ -8,7 +8,9 @@ from dataclasses import dataclass, field
 from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.features.runs.chore import Chore
+from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob
+from bot.runner.merge_tests import run_merge_test
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.job import EarlierTries, run_pin_job
 from bot.vocabulary import PinStage
@@ -39,6 +41,8 @@ async def _run_chore(parts: RunnerParts, chore: Chore, history: _ChoreHistory) -
     match chore:
         case PinJob():
             await run_pin_job(parts, chore, history.pin_tries)
+        case MergeTestJob():
+            await run_merge_test(parts, chore)
 
 
 def _build_key(chore: Chore) -> tuple[type[Chore], str]:

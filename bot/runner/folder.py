@@ -200,6 +200,9 @@ class Folder:
         source = ProfileSource(str(file.absolute()) if file else "", has_wrapper)
         (self.root / "runners" / f"{profile}.source").write_bytes(msgspec.json.encode(source))
 
+    def list_recorded_profiles(self) -> list[str]:
+        return sorted(path.stem for path in self.root.glob("runners/*.source"))
+
     def read_profile_source(self, profile: str) -> ProfileSource | None:
         """Return where the last runner of ``profile`` has read it, or ``None`` if none has run here."""
         with suppress(OSError, msgspec.DecodeError):

@@ -14,7 +14,6 @@ from bot.runner.agents.profiles import (
     locate_accepted_tests,
     locate_user_profiles,
 )
-from bot.runner.folder import Folder
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.system.file_changes import watch_files
 from bot.system.tasks import cancel_and_wait
@@ -97,23 +96,3 @@ def _reload_profile(parts: RunnerParts, file: Path | None) -> AgentLaunchProfile
     if new != old:
         replace(parts, profile=new).check_programs()
     return new
-
-
-def load_recorded_profile(
-    name: str, folder: Folder, environment: Mapping[str, str]
-) -> AgentLaunchProfile | None:
-    """Load a profile from the file that its last runner read, or return None if none has run in ``folder``.
-
-    A profile of that name from another file may lack the user's wrapper. Raises Misconfigured.
-    """
-    source = folder.read_profile_source(name)
-    if source is None:
-        return None
-    if source.path and not source.path.is_file():  # A pipe can be read only once.
-        raise Misconfigured(f"{source.path}, which had the profile {name}, cannot be read again")
-    profile = load_profile(name, source.path, environment)
-    if source.has_wrapper and not profile.has_wrapper:
-        raise Misconfigured(
-            f"{name} has lost its wrapper: restore it, or restart its runner to run without one"
-        )
-    return profile

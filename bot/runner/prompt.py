@@ -77,7 +77,8 @@ those changes. If it cannot be done so, ask.
 _DEPENDENCY_CHANGED_SECTION = """\
 ## A dependency has changed
 
-A pull request that this one was built on has a new commit. Make the work here fit it.
+The base branch, which is merged in here, or a repository that this work builds on has new commits.
+Make the work here fit them.
 """
 _EARLIER_DECISIONS_SECTION = """\
 ## Decisions of earlier attempts

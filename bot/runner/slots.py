@@ -10,10 +10,11 @@ from contextlib import suppress
 
 from msgspec.structs import replace
 
-from bot.errors import Outage
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs import arguments as runs
 from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES, LIST, NEXT
+from bot.features.runs.merge_test_arguments import OfferMergeTests
+from bot.features.runs.operations import CHORES, LIST, NEXT, OFFER_MERGE_TESTS
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -204,9 +205,24 @@ class AgentRunner:
 
     async def _watch_chores(self) -> None:
         """Try the chores of the profile beside the slots, so that a merge never waits for an agent to finish."""
+        offered = None
         while True:
+            profile = self._parts.profile
+            offer = OfferMergeTests(
+                profile.name, self._work_request.runner, profile.list_test_patterns()
+            )
+            if offer != offered:
+                with suppress(Outage):  # The slots report it if the bot refuses the runner.
+                    await self._parts.bot.call_if_offered(OFFER_MERGE_TESTS, offer)
+                    offered = offer
             await self._try_due_chores()
             await asyncio.sleep(CHORE_POLL_SECONDS)
+
+    async def _withdraw_offer(self) -> None:
+        """Tell the bot that new requests to merge cannot count on this runner. An older bot refuses the call."""
+        withdrawal = OfferMergeTests(self._parts.profile.name, self._work_request.runner)
+        with suppress(Outage, Misconfigured, UserMistake):
+            await self._parts.bot.call(OFFER_MERGE_TESTS, withdrawal)
 
     async def _try_last_chores(self, slot: int) -> bool:
         """With ``once``, use the first slot for the chores while it has no issue. Return whether it tried any."""
@@ -305,7 +321,7 @@ class AgentRunner:
         await cancel_and_wait(*(self._tasks[slot] for slot in waiting))
         await asyncio.wait(self._tasks.values())
         if self._error is None:
-            await asyncio.gather(*map(self._sign_off_slot, waiting or [1]))
+            await asyncio.gather(self._withdraw_offer(), *map(self._sign_off_slot, waiting or [1]))
         if self._once and self._error is None:
             await post_overdue_reports(self._parts)
             await self._cleaner.remove_published_workspaces()

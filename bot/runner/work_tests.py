@@ -35,7 +35,8 @@ class WorkTester:
         self._job = claim.job
         files = parts.folder.get_issue_files(claim.job.item)
         self._commit_tester = CommitTester(parts, files, files.log)
-        self._siblings = SiblingFetcher(parts, claim.job.repository)
+        is_retest = "dependency-changed" in claim.job.needs_repair
+        self._siblings = SiblingFetcher(parts, claim.job.repository, merges_bases=is_retest)
 
     async def place_surroundings(self, workspace: Workspace) -> Surroundings:
         """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""

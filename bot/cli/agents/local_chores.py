@@ -9,7 +9,7 @@ from bot.errors import Misconfigured, Outage
 from bot.features.runs.chore import Chore
 from bot.runner.chores import ChoreWatcher
 from bot.runner.parts import RunnerEvent
-from bot.runner.profile_changes import load_recorded_profile
+from bot.runner.recorded_profiles import load_recorded_profile
 
 
 class LocalChores:

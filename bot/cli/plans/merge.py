@@ -9,6 +9,7 @@ from functools import partial
 
 import click
 
+from bot.cli.agents.local_offers import list_local_offers
 from bot.cli.client.awake import SleepGuard
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
@@ -38,6 +39,7 @@ from bot.features.merging.policy_key import turn_on_merging
 from bot.features.runs import arguments as runs
 from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.operations import CHORES, LIST
+from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 
@@ -110,10 +112,13 @@ def merge_command(
     waived = tuple(
         complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of
     )
+    offers = list_local_offers(environment, partial(print_safe_text, err=True))
     merge_list = call_as_operator(
-        environment, LIST_OPERATION, ListMerge(item, releases=named, despite_checks_of=waived)
+        environment,
+        LIST_OPERATION,
+        ListMerge(item, releases=named, offers=offers, despite_checks_of=waived),
     )
-    for line in _describe_merge_list(merge_list):
+    for line in _describe_merge_list(merge_list, despite_checks=despite_checks):
         print_safe_text(line, err=wants_json())
     if merge_list.is_merged:
         message = f"Nothing to do: everything of {merge_list.item} is merged already."
@@ -124,18 +129,21 @@ def merge_command(
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
+    offers = (*_list_promised_tests(merge_list), *offers)
     shown = tuple(ShownPull(row.item, row.head, row.base) for row in merge_list.pulls)
     call_as_operator(
         environment,
         REQUEST_OPERATION,
-        RequestMerge(item, shown, despite_checks, releases=named, despite_checks_of=waived),
+        RequestMerge(
+            item, shown, despite_checks, releases=named, offers=offers, despite_checks_of=waived
+        ),
     )
     print_safe_text(
         f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
     )
-    has_pins = any(row.pins for row in merge_list.pulls)
+    may_have_chores = any(row.pins or row.tester for row in merge_list.pulls)
     with closing(sleep_guard):
-        final_state = _follow_merge(environment, item, sleep_guard, has_pins=has_pins)
+        final_state = _follow_merge(environment, item, sleep_guard, may_have_chores=may_have_chores)
     return _report_merge_result(merge_list, final_state)
 
 
@@ -155,11 +163,21 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
     return 0
 
 
-def _describe_merge_list(merge_list: MergeList) -> Iterator[str]:
+def _list_promised_tests(merge_list: MergeList) -> Iterator[MergeTestOffer]:
+    """Yield the tests that the list has announced. They hold even if their runner has stopped since."""
+    for row in merge_list.pulls:
+        if row.tester:
+            repository = row.item.partition("#")[0].casefold()
+            yield MergeTestOffer(row.tester, (RepositoryPattern(repository, has_tests=True),))
+
+
+def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
         if row.despite_checks:
             yield "   It is merged even if its checks fail."
+        if row.test and not despite_checks:
+            yield f"   {row.test}"
         if row.pins:
             yield f"   {row.pins}"
     for row in merge_list.left_out:
@@ -205,11 +223,11 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
 
 
 def _follow_merge(
-    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, *, has_pins: bool
+    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, *, may_have_chores: bool
 ) -> MergeList:
     """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
     printed = set[str]()
-    try_chores = _prepare_chores(environment) if has_pins else None
+    try_chores = _prepare_chores(environment) if may_have_chores else None
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         for row in progress.request:
@@ -229,16 +247,19 @@ def _follow_merge(
 
 def _prepare_chores(environment: Mapping[str, str]) -> Callable[[MergeList], None]:
     """Return the function that tries the due chores of a request on this machine."""
-    from bot.cli.agents.local_chores import LocalChores  # noqa: PLC0415 the runner takes long to import
-
-    local_chores = LocalChores(environment, partial(print_safe_text, err=True))
+    local_chores = None
 
     def try_chores(progress: MergeList) -> None:
+        nonlocal local_chores
         requested = {row.item for row in progress.request}
-        chores = call_as_operator(environment, CHORES, ListChores()).list_all()
-        asyncio.run(
-            local_chores.try_due([chore for chore in chores if chore.pull_request in requested])
-        )
+        all_chores = call_as_operator(environment, CHORES, ListChores()).list_all()
+        chores = [chore for chore in all_chores if chore.pull_request in requested]
+        if chores and local_chores is None:
+            from bot.cli.agents.local_chores import LocalChores  # noqa: PLC0415 the runner takes long to import
+
+            local_chores = LocalChores(environment, partial(print_safe_text, err=True))
+        if local_chores:
+            asyncio.run(local_chores.try_due(chores))
 
     return try_chores
 

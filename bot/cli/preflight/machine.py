@@ -33,8 +33,8 @@ from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.program import GitFailed
 from bot.runner.parts import RunnerParts
-from bot.runner.profile_changes import load_recorded_profile
 from bot.runner.pulls import UnreadableRepository
+from bot.runner.recorded_profiles import load_recorded_profile
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.system.terminal import shell_join
 from bot.toolchains.toolchain import Command

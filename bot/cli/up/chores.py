@@ -4,18 +4,24 @@ import asyncio
 from collections.abc import Mapping
 from contextlib import aclosing, suppress
 from dataclasses import dataclass
+from itertools import count
 from typing import TYPE_CHECKING
 
 from bot.cli.client import remote
 from bot.cli.up.needs import print_with_time
-from bot.errors import Outage
+from bot.errors import Outage, UserMistake
 from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES
+from bot.features.runs.merge_test_arguments import OfferMergeTests
+from bot.features.runs.operations import CHORES, OFFER_MERGE_TESTS
+from bot.record.merge_tests import MergeTestOffer
 
 if TYPE_CHECKING:
     from bot.cli.agents.local_chores import LocalChores
 
 POLL_INTERVAL_SECONDS = 3
+POLLS_PER_OFFER = 10
+"""How often the chores are listed before the profiles are read again."""
+_RUNNER_NAME = "up"
 
 
 @dataclass(slots=True)
@@ -28,7 +34,9 @@ class ChoreWorker:
 
     async def run(self) -> None:
         local_chores = None
-        while True:
+        for poll in count():
+            if poll % POLLS_PER_OFFER == 0:
+                await self._offer_merge_tests()
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
             with suppress(Outage):
                 async with aclosing(remote.create_rpc_client(self.environment)) as bot:
@@ -39,6 +47,21 @@ class ChoreWorker:
                     local_chores = await asyncio.to_thread(_create_local_chores, self.environment)
                 if local_chores:
                     await local_chores.try_due(chores)
+
+    async def _offer_merge_tests(self) -> None:
+        """Offer the tests of this machine's profiles. The offer stays, for the comments written while ecos is off."""
+        for offer in await asyncio.to_thread(_list_offers, self.environment):
+            params = OfferMergeTests(offer.profile, _RUNNER_NAME, offer.patterns)
+            with suppress(Outage, UserMistake):  # The profile may have run for another bot.
+                async with aclosing(remote.create_rpc_client(self.environment)) as bot:
+                    await bot.call(OFFER_MERGE_TESTS, params)
+
+
+def _list_offers(environment: Mapping[str, str]) -> tuple[MergeTestOffer, ...]:
+    """Read the profiles. Call this in a thread. A broken one is reported once a chore needs it."""
+    from bot.cli.agents.local_offers import list_local_offers  # noqa: PLC0415
+
+    return list_local_offers(environment, tell=lambda _: None)
 
 
 def _create_local_chores(environment: Mapping[str, str]) -> "LocalChores":

@@ -2,6 +2,8 @@
 
 from dataclasses import dataclass
 
+from bot.record.merge_tests import MergeTestOffer
+
 MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."
 
 
@@ -40,6 +42,10 @@ class MergeListRow:
     """The sentences that announce a commit which moves pins, if the pull request may get one."""
     despite_checks: bool = False
     """Whether ``--despite-checks-of`` names the pull request."""
+    test: str = ""
+    """The sentence that says whether ecos tests the merge."""
+    tester: str = ""
+    """The profile that tests the merge if something has moved, if there is one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +56,8 @@ class ListMerge:
     only_request: bool = False
     """Whether to leave out what a new request would take, which saves the calls to GitHub."""
     releases: tuple[NamedRelease, ...] = ()
+    offers: tuple[MergeTestOffer, ...] = ()
+    """The tests that the caller can count on, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
 
 
@@ -81,6 +89,8 @@ class RequestMerge:
     despite_checks: bool = False
     cancel: bool = False
     releases: tuple[NamedRelease, ...] = ()
+    offers: tuple[MergeTestOffer, ...] = ()
+    """The tests that the caller can count on, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
     """The pull requests to merge despite their checks, if that is not to hold for all."""
 

@@ -315,7 +315,10 @@ def _accept_request(
         return CommandAnswer(MergeRefused(MergeRefusalReason.NOT_LISTED, stray, listed.left_out))
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
-    accepted = MergeAccepted(pulls, listed.left_out, listed.caveats)
+    shown = (
+        waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
+    )
+    accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     return CommandAnswer(accepted, (MergeRequested(item, request),))
 
 

@@ -1,6 +1,6 @@
 """Lists what a request to merge would take, in order, and what it would leave out."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import field
 
 from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_unfinished_pulls
@@ -20,10 +20,12 @@ from bot.features.merging.selection import (
     select_pulls,
     sort_for_merging,
 )
+from bot.features.merging.testers import plan_merge_test
 from bot.frozen import dataclass
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
+from bot.record.merge_tests import MergeTestOffer
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
 from bot.state.feature_tables.pull_tests import list_stand_ins
@@ -42,8 +44,12 @@ class MergeListing:
     is_merged: bool = False
     """Whether all the work is merged already."""
     dependents: dict[IssueId, set[IssueId]] = field(default_factory=dict)
+    trusted: frozenset[IssueId] = frozenset()
+    """Those of ``pulls`` that come from a branch of their own repository, and whose authors may write there."""
 
-    def pin_pulls(self, state: State) -> tuple[PinnedPull, ...]:
+    def pin_pulls(
+        self, state: State, offers: Sequence[MergeTestOffer] = ()
+    ) -> tuple[PinnedPull, ...]:
         """Return the pull requests to merge, each fixed to its current head commit and base branch."""
         return tuple(
             PinnedPull(
@@ -56,6 +62,9 @@ class MergeListing:
                 pins=tuple(
                     stand_in.pin
                     for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)
+                ),
+                test_plan=plan_merge_test(
+                    pull, state, is_trusted=pull in self.trusted, own_offers=offers
                 ),
             )
             for pull, remote_pull in self.pulls.items()
@@ -75,6 +84,7 @@ async def fetch_merge_listing(
     shown: dict[IssueId, MergeablePull] = {}
     refused = {}
     just_merged = []
+    trusted = set()
     for pull in sort_for_merging(open_pulls, audience):
         remote_pull = await fetch_pull(pull, state, send)
         if remote_pull is not None and remote_pull.merged_at:
@@ -82,9 +92,12 @@ async def fetch_merge_listing(
         if remote_pull is None or remote_pull.state != "open":
             continue
         shown[pull] = remote_pull
+        is_by_writer = await may_merge(to_actor(remote_pull.user), [pull], state, send)
+        if is_by_writer and remote_pull.is_from_own_repository:
+            trusted.add(pull)
         if pull not in old_enough:
             refused[pull] = OmissionReason.JOINED_LATER
-        elif pull != item and not await may_merge(to_actor(remote_pull.user), [pull], state, send):
+        elif pull != item and not is_by_writer:
             refused[pull] = OmissionReason.OUTSIDER
     side_pulls = {pull for pull in shown if shown[pull].is_for_side_branch}
     selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls)
@@ -100,7 +113,7 @@ async def fetch_merge_listing(
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (*list_unfinished_pulls(pulls, state), *missing)
     dependents = map_dependents([pull for pull in shown if pull not in refused], audience)
-    return MergeListing(pulls, left_out, caveats, is_merged, dependents)
+    return MergeListing(pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted))
 
 
 async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, send: Send) -> bool:

@@ -17,7 +17,7 @@ from bot.features.merging.branch_rules import (
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import IssueEvent, ListEndpoint
-from bot.github.files import git_objects, tree
+from bot.github.files import comparison, git_objects, tree
 from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
@@ -64,6 +64,11 @@ class MergeablePull(Pull):
     @property
     def meets_branch_rules(self) -> bool:
         return self.mergeable_state in ("clean", "has_hooks", "unstable")
+
+    @property
+    def is_from_own_repository(self) -> bool:
+        branches = self.extract_branches()
+        return branches is not None and bool(branches.head)
 
     @property
     def is_for_side_branch(self) -> bool:
@@ -131,6 +136,17 @@ class RemoteRepository:
         """Fetch the ids of the parents of ``commit``. Return ``None`` if GitHub does not show it."""
         call = tree.build_newest_commit_call(self.installation, self.name, commit)
         return git_objects.read_parents(await self.send(call), commit)
+
+    async def fetch_tree_id(self, commit: str) -> str:
+        """Fetch the id of the files of ``commit``, or "" if GitHub does not show it."""
+        call = git_objects.build_commit_call(self.installation, self.name, commit)
+        return git_objects.read_tree_id(await self.send(call))
+
+    async def fetch_merge_base(self, newer: str, older: str) -> str:
+        """Fetch the newest commit that both have, or "". The answer is small if ``newer`` contains ``older``."""
+        call = comparison.build_containment_call(self.installation, self.name, newer, older)
+        # A waiting merge asks again and again, and a cached answer costs no quota.
+        return git_objects.read_merge_base(await self.send(dataclasses.replace(call, etag=None)))
 
     async def fetch_tree_entries(self, commit: str) -> list[git_objects.TreeEntry] | None:
         """Fetch all files, folders and submodules of ``commit``. Return ``None`` if GitHub does not list them all."""

@@ -9,6 +9,7 @@ from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle
+from bot.features.merging.tested_texts import announce_test, explain_untested_merge
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -111,6 +112,8 @@ def describe_stage(
         reason = explain_note(pinned.note, pinned.pull, audience, language)
         has_expired = pinned.stage is MergeStage.EXPIRED
         return TEXTS[language].expired(reason=reason) if has_expired else reason
+    if untested := explain_untested_merge(pinned, audience.state, language):
+        return untested
     has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
     is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
     if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (
@@ -226,6 +229,16 @@ def _render_refusal(message: MergeRefused, audience: Audience) -> str:
     return f"{refusal}\n\n{left_out}{_render_caveats(message.caveats, audience)}".strip()
 
 
+def _announce_steps(pinned: PinnedPull, audience: Audience) -> Markdown:
+    """Return the sentences that say what ecos does with a pull request before it merges it."""
+    language = audience.language
+    sentences = (
+        None if pinned.despite_checks else announce_test(pinned.test_plan, language),
+        announce_pins(pinned.pins, audience, language),
+    )
+    return Markdown(" ").join(filter(None, sentences))
+
+
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
@@ -234,7 +247,7 @@ def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
             commit=pinned.head[:7],
             base=pinned.base,
             despite_checks=pinned.despite_checks,
-            pins=announce_pins(pinned.pins, audience, audience.language),
+            steps=_announce_steps(pinned, audience),
         )
         for pinned in message.pulls
         if audience.can_see_item(pinned.pull)
@@ -255,17 +268,18 @@ def _render_final_report(message: MergeFinished, audience: Audience) -> str:
     return _render_outcomes(message.pulls, audience)
 
 
-def _render_merged_pull(pull: IssueId, audience: Audience) -> str:
-    link = audience.render_item_link(pull)
-    harm = describe_harm(pull, audience, audience.language)
-    return f"{link} {harm}" if harm else link
+def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
+    link = audience.render_item_link(pinned.pull)
+    harm = describe_harm(pinned.pull, audience, audience.language)
+    remark = harm or explain_untested_merge(pinned, audience.state, audience.language)
+    return f"{link} {remark}" if remark else link
 
 
 def _render_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
     merged = [
-        _render_merged_pull(pinned.pull, audience)
+        _render_merged_pull(pinned, audience)
         for pinned in pulls
         if pinned.stage is MergeStage.MERGED
     ]

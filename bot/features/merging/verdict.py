@@ -20,7 +20,6 @@ from bot.features.merging.check_verdict import (
 )
 from bot.features.merging.dependencies import (
     evaluate_gate_after,
-    list_issues_of_pull,
     list_items_finished_by,
     list_merge_obstacles,
     select_prerequisites,
@@ -35,6 +34,7 @@ from bot.features.merging.remote_repository import (
     find_remote_repository,
     is_any_obstacle_unmet,
 )
+from bot.features.merging.tested import judge_merge_test
 from bot.features.merging.whole_plan import (
     ClearanceTest,
     do_checks_count_in_advance,
@@ -43,7 +43,6 @@ from bot.features.merging.whole_plan import (
 )
 from bot.github.objects import to_instant
 from bot.github.pulls import Send
-from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import (
     MergeCause,
@@ -52,7 +51,7 @@ from bot.state.feature_tables.merges import (
     PinnedPull,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage, list_stand_ins
-from bot.vocabulary import IssueId, ItemState, PinStage
+from bot.vocabulary import ItemState, PinStage
 
 
 async def judge_candidate(candidate: MergeCandidate, send: Send) -> Verdict:
@@ -107,6 +106,10 @@ async def _judge_pull(
     if remote_pull.draft:
         # Whoever made it a draft again does not want it merged.
         return Hold(MergeStage.DRAFT) if pinned.ready_at else MarkReady()
+    base_commit = await remote.fetch_branch_tip(pinned.base)
+    # This comes before all other waits, since the pull requests that it depends on wait for this test too.
+    if verdict := await judge_merge_test(candidate, send, base_commit):
+        return verdict
     if candidate.now < pinned.ready_at + CHECKS_GRACE_PERIOD:
         return WAIT
     if hold := await judge_landings(candidate, send):
@@ -120,7 +123,6 @@ async def _judge_pull(
         candidate, send
     ):
         return WAIT
-    base_commit = await remote.fetch_branch_tip(pinned.base)
     if verdict := await _judge_pins(candidate, send):
         return verdict
     checks = await fetch_pull_checks(remote_pull, remote)
@@ -210,21 +212,10 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
     ):
         return Hold(MergeStage.DEPENDENCY)
     stopped = [other.pull for other in candidate.request.pulls if other.pull not in expected_merges]
-    return Hold(MergeStage.DEPENDENCY) if _select_dependencies(candidate, stopped) else None
-
-
-def _select_dependencies(candidate: MergeCandidate, pulls: list[IssueId]) -> tuple[IssueId, ...]:
-    """Return those of ``pulls``, which belong to the same request, that the candidate depends on.
-
-    The candidate's gate cannot tell that, since it does not see pull requests in hidden repositories.
-    """
-    pull = candidate.pinned.pull
-    audience = candidate.audience
-    others = [other for other in pulls if other != pull]
-    needed = {dependency.item for dependency in collect_dependency_findings(pull, audience).open}
-    needed &= list_items_finished_by(others, audience)
-    return tuple(
-        other for other in others if needed & {other, *list_issues_of_pull(other, audience.state)}
+    return (
+        Hold(MergeStage.DEPENDENCY)
+        if select_prerequisites(pinned.pull, stopped, audience)
+        else None
     )
 
 

@@ -24,6 +24,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
+from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -44,6 +45,7 @@ class MergeWatcher(FeatureWorker):
         changed = context.watch_state(MERGE_REQUESTS.of)
         context.watch_state(PULL_TESTS.of, changed)
         context.watch_state(LANDINGS.of, changed)
+        context.watch_state(MERGE_TESTS.of, changed)
         pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)

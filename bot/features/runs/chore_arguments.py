@@ -1,9 +1,10 @@
-"""Defines the list of the chores that wait for a runner. Runners import this module, so it must not import the state."""
+"""Defines the list of chores that wait for a runner. Runners import this module, so it must not import the state."""
 
 from msgspec import Struct
 
 from bot.api.arguments import Arguments
 from bot.features.runs.chore import Chore
+from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob, ProfileName
 
 
@@ -17,7 +18,8 @@ class Chores(Struct, frozen=True, kw_only=True):
     """The waiting chores. Each kind has a field, so that a runner ignores the kinds that it does not know."""
 
     pins: tuple[PinJob, ...] = ()
+    merge_tests: tuple[MergeTestJob, ...] = ()
 
     def list_all(self) -> list[Chore]:
         """List the chores in the order in which a runner tries them."""
-        return [*self.pins]
+        return [*self.pins, *self.merge_tests]

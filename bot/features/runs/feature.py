@@ -5,6 +5,7 @@ from bot.features.runs import (
     facts,
     joint_facts,
     joint_rules,
+    merge_test_facts,
     pin_facts,
     push_facts,
     push_rules,
@@ -19,6 +20,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
@@ -30,6 +32,7 @@ AGENT_RUNS_FEATURE = Feature(
     folds=(
         *facts.FOLDS,
         *joint_facts.FOLDS,
+        *merge_test_facts.FOLDS,
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
         *removal_facts.FOLDS,
@@ -43,6 +46,8 @@ AGENT_RUNS_FEATURE = Feature(
         JOINT_RUN_MEMBERS,
         RUNNER_DELIVERIES,
         PULL_TESTS,
+        MERGE_TESTS,
+        MERGE_TEST_OFFERS,
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
         REMOVED_WORK,
@@ -52,6 +57,7 @@ AGENT_RUNS_FEATURE = Feature(
         *texts.LOG_DESCRIPTIONS,
         *requests.LOG_DESCRIPTIONS,
         *joint_facts.LOG_DESCRIPTIONS,
+        *merge_test_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
         *removal_facts.LOG_DESCRIPTIONS,
@@ -60,9 +66,16 @@ AGENT_RUNS_FEATURE = Feature(
         rules.decide_runner_call,
         requests.decide_run_request,
         joint_rules.decide_together,
+        merge_test_facts.decide_merge_test,
         pin_facts.decide_test_report,
         push_rules.decide_push,
     ),
-    decision_inputs=(rules.NEEDS, requests.NEEDS, pin_facts.NEEDS, push_rules.NEEDS),
+    decision_inputs=(
+        rules.NEEDS,
+        requests.NEEDS,
+        merge_test_facts.NEEDS,
+        pin_facts.NEEDS,
+        push_rules.NEEDS,
+    ),
     workers=(LostAttemptWatcher, PushWatcher),
 )

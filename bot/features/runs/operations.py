@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
-from bot.features.runs import chore_arguments, pin_arguments
+from bot.features.runs import chore_arguments, merge_test_arguments, pin_arguments
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -120,6 +120,22 @@ REPORT_PINS = Operation(
     params=pin_arguments.ReportPins,
     result=bool,
     handler=lambda bot: _get_run_service(bot).record_pin_report,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+OFFER_MERGE_TESTS = Operation(
+    name="runs.offer_merge_tests",
+    params=merge_test_arguments.OfferMergeTests,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_merge_test_offer,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+REPORT_MERGE_TEST = Operation(
+    name="runs.report_merge_test",
+    params=merge_test_arguments.ReportMergeTest,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_merge_test,
     effect=IDEMPOTENT,
     right=RUNNER,
 )

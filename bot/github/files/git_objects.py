@@ -55,6 +55,14 @@ class _Commit(GitHubShape):
     parents: tuple[CommitId, ...]
 
 
+class _GitCommit(GitHubShape):
+    tree: CommitId
+
+
+class _Comparison(GitHubShape):
+    merge_base_commit: CommitId
+
+
 class _Blob(GitHubShape):
     content: str
     encoding: str
@@ -73,6 +81,23 @@ def read_first_commit(outcome: Outcome) -> ComparedCommit | None:
     """Return the first commit of a list, or ``None`` if GitHub shows none. Raises Outage."""
     commits = _parse_object(outcome, list[ComparedCommit], "a commit")
     return commits[0] if commits else None
+
+
+def build_commit_call(installation: InstallationId, repo: RepoName, commit: str) -> Call:
+    path = f"{build_repository_path(repo)}/git/commits/{quote_path_segment(commit)}"
+    return Call(installation, "GET", path)
+
+
+def read_tree_id(outcome: Outcome) -> str:
+    """Return the id of a commit's tree, or "" if GitHub does not show the commit. Raises Outage."""
+    commit = _parse_object(outcome, _GitCommit, "a commit")
+    return commit.tree.sha if commit else ""
+
+
+def read_merge_base(outcome: Outcome) -> str:
+    """Return the commit at which two compared commits have parted, or "" if there is none. Raises Outage."""
+    comparison = _parse_object(outcome, _Comparison, "a diff")
+    return comparison.merge_base_commit.sha if comparison else ""
 
 
 def read_tree_entries(outcome: Outcome) -> list[TreeEntry] | None:

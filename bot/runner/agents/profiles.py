@@ -3,6 +3,7 @@
 A repository's checkout is never searched for a profile.
 """
 
+import glob
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -24,6 +25,7 @@ from bot.config.values import quote_for_error
 from bot.config.variables import is_credential
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
+from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import get_config_folder
@@ -150,6 +152,17 @@ class AgentLaunchProfile:
     def lacks_tests(self, repository: str) -> bool:
         """Return whether the user has neither given ``repository`` a test command nor said that it has none."""
         return all(steps.test is None for steps in self._list_steps(repository))
+
+    def list_test_patterns(self) -> tuple[RepositoryPattern, ...]:
+        """Describe which repositories have a test command, for a bot that must not learn the commands."""
+        names = [key for key in (*self.repositories, *self.accepted) if glob.escape(key) == key]
+        exact = (RepositoryPattern(name, bool(self.test_commands_for(name))) for name in names)
+        wildcards = (
+            RepositoryPattern(key, bool(steps.test))
+            for key, steps in reversed([*self.repositories.items()])
+            if key not in names and steps.test is not None
+        )
+        return (*exact, *wildcards, RepositoryPattern("*", bool(self.test)))
 
     def _list_steps(self, repository: str) -> list[RepositorySteps]:
         """List the settings that apply to ``repository``, in order of precedence.

@@ -1,11 +1,14 @@
 """Asks the bot which other repositories (siblings) may be placed beside a workspace, and fetches them."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import SIBLINGS
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.trial_merge import try_merge
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pulls import RemoteRepository, UnreadableRepository
@@ -33,14 +36,38 @@ class Sibling(Copy):
     """The repository's pull requests that the work builds on."""
 
 
+def drop_pinned_libraries(
+    siblings: Sequence[Sibling],
+    pinned: Collection[int],
+    profile: AgentLaunchProfile,
+    repository: str,
+) -> list[Sibling]:
+    """Return the siblings of a test without stand-ins: not those with the ids ``pinned``, unless they are named."""
+    named = {name.casefold() for name in profile.get_siblings(repository)}
+    return [
+        sibling
+        for sibling in siblings
+        if sibling.remote.id not in pinned or sibling.repository.casefold() in named
+    ]
+
+
 class SiblingFetcher:
     """Fetches the sibling repositories for the work in one repository.
 
     It tells the user once why a sibling is left out, and never tells the agent. With ``is_quiet``, it
-    tells nobody.
+    tells nobody. With ``merges_bases``, a plan's branch comes with the new commits of its default branch, as in
+    the test before a merge.
     """
 
-    def __init__(self, parts: RunnerParts, repository: str, *, is_quiet: bool = False) -> None:
+    def __init__(
+        self,
+        parts: RunnerParts,
+        repository: str,
+        *,
+        is_quiet: bool = False,
+        merges_bases: bool = False,
+    ) -> None:
+        self._merges_bases = merges_bases
         self._is_quiet = is_quiet
         self._parts = parts
         self._repository = repository
@@ -111,6 +138,10 @@ class SiblingFetcher:
         commit = await clone.fetch_tip(remote, branch)
         if not commit:
             return None
+        if branch and self._merges_bases:
+            tip = await clone.fetch_tip(remote, "")
+            base = BaseCommit(sibling.repository, remote, remote.default_branch, tip)
+            commit = await try_merge(self._parts.workspaces, base, [commit]) or commit
         return Sibling(
             name=name.name,
             clone=clone,

@@ -20,7 +20,7 @@ from bot.runner.git.project_files import read_project_files
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.libraries.history import LibraryHistory
-from bot.runner.libraries.siblings import Sibling, SiblingFetcher
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.stand_ins import find_pin_for_profile
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
@@ -163,12 +163,9 @@ class _PinJobRun:
     def _siblings(self) -> list[Sibling]:
         """The siblings that stay beside the checkout: not those that stood in, unless the profile names them."""
         stood_in = {library.id for library in self._job.libraries}
-        named = {name.casefold() for name in self._parts.profile.get_siblings(self._job.repository)}
-        return [
-            sibling
-            for sibling in self._all_siblings
-            if sibling.remote.id not in stood_in or sibling.repository.casefold() in named
-        ]
+        return drop_pinned_libraries(
+            self._all_siblings, stood_in, self._parts.profile, self._job.repository
+        )
 
     async def _fetch_libraries(self) -> list[MergedLibrary]:
         """Fetch the libraries that the head pins. One that pins another comes first, since it brings that along."""

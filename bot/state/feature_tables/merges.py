@@ -53,6 +53,10 @@ class MergeCause(StrEnum):
     WORKFLOW_INVALID = "workflow-invalid"
     UNSTABLE = "unstable"
     TURN = "turn"
+    TEST_DUE = "test-due"
+    TEST_FAULT = "test-fault"
+    TEST_FAILED = "test-failed"
+    TEST_CONFLICT = "test-conflict"
     GITHUB_REFUSED = "github-refused"
     DEPENDENT_PENDING = "dependent-pending"
     DEPENDENT_STOPPED = "dependent-stopped"
@@ -60,6 +64,34 @@ class MergeCause(StrEnum):
     BRANCH_PENDING = "branch-pending"
     BRANCH_RED = "branch-red"
     BRANCH_UNTESTED = "branch-untested"
+
+
+class UntestedReason(StrEnum):
+    """Why ecos will not test what a merge gives."""
+
+    UNTRUSTED = "untrusted"
+    """The pull request comes from a fork, or from an author without write rights."""
+    WORKSPACE = "workspace"
+    NO_COMMAND = "no-command"
+    NO_RUNNER = "no-runner"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeTestPlan:
+    """What the requester was told: that ``profile`` tests the merge if something has moved, or why none does."""
+
+    profile: str = ""
+    untested: UntestedReason | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class MergeTestOrder:
+    """The test that a merge waits for."""
+
+    heads: tuple[tuple[IssueId, str], ...]
+    """The unmerged dependencies in order, and last the pull request itself, each with its commit."""
+    after: Index
+    """The log entry of the pull request's last test, which is outdated. Any newer one ends the order."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +103,7 @@ class MergeNote:
     """Words that others wrote, such as the names of checks or GitHub's reason."""
     items: tuple[IssueId, ...] = ()
     commit: str = ""
+    test: MergeTestOrder | None = None
     running_checks: tuple[str, ...] = ()
     """The checks that still run, if ``names`` are those that have not come."""
 
@@ -106,6 +139,9 @@ class PinnedPull:
     note: MergeNote | None = None
     despite_checks: bool = False
     """Whether the requester overrode the checks of this pull request by name."""
+    test_plan: MergeTestPlan = MergeTestPlan()
+    may_update: bool = False
+    """Whether the requester was told that ecos merges ``base`` into the branch if that must be up to date."""
     judged_base: str = ""
     """The newest commit of ``base`` at ecos's last read before it sent the merge."""
     merge_commit: str = ""

@@ -44,7 +44,7 @@ class RepairReason(StrEnum):
     BASE_FIXED = "base-fixed"
     """A check failed as it did on the base branch, which has been fixed since. Merging the base should be enough."""
     DEPENDENCY_CHANGED = "dependency-changed"
-    """The pull request was built on another one of its joint run, which has a new commit. Its tests must run again."""
+    """What the pull request was built on has changed: another one, a library or its base. Its tests must run again."""
 
 
 class RepairCause(NamedTuple):

@@ -30,7 +30,7 @@ FLAW_DESCRIPTIONS = {
     "checks-failed": "checks failed",
     "changes-requested": "changes were requested",
     "repair-requested": "a repair was requested",
-    "dependency-changed": "a pull request that it was built on has changed: run its tests again",
+    "dependency-changed": "its base, or a pull request that it was built on, has changed: run its tests again",
     "conflicts": "it has conflicts",
     "base-fixed": "checks failed as on its base, which was fixed since: merge the base",
 }

@@ -30,6 +30,7 @@ from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
+from bot.features.merging.tested_texts import announce_test
 from bot.features.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
@@ -42,6 +43,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
+from bot.record.merge_tests import MergeTestOffer
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.ci_runs import (
     CheckFailureCause,
@@ -92,6 +94,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         command=command,
         releases=arguments.releases,
         waived=waived,
+        offers=arguments.offers,
     )
 
 
@@ -134,6 +137,7 @@ def describe_merge(
     command: str = PLAN_COMMAND,
     releases: Sequence[NamedRelease] = (),
     waived: Sequence[IssueId] = (),
+    offers: Sequence[MergeTestOffer] = (),
 ) -> MergeList:
     """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
 
@@ -170,10 +174,12 @@ def describe_merge(
     ]
     to_merge = [
         replace(
-            _make_row(pinned, audience), pins=str(announce_pins(pinned.pins, audience, language))
+            _make_row(pinned, audience),
+            pins=str(announce_pins(pinned.pins, audience, language)),
+            test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, language)),
         )
         for pinned in apply_named_releases(
-            waive_checks(listing.pin_pulls(state), waived), releases, state
+            waive_checks(listing.pin_pulls(state, offers), waived), releases, state
         )
     ]
     return MergeList(
@@ -211,7 +217,9 @@ async def request_merge(
     listing = await fetch_merge_listing(item, audience, send)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
-        for pinned in apply_named_releases(listing.pin_pulls(state), arguments.releases, state)
+        for pinned in apply_named_releases(
+            listing.pin_pulls(state, arguments.offers), arguments.releases, state
+        )
     }
     if changed := [shown.item for shown in arguments.pulls if shown not in current]:
         raise ListOutdated(changed)
@@ -269,6 +277,7 @@ def _make_row(
         base=pinned.base,
         stage=stage,
         note=str(note),
+        tester=pinned.test_plan.profile,
         despite_checks=pinned.despite_checks,
     )
 

@@ -2,6 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.features.runs.chore_arguments import Chores
+from bot.features.runs.service.merge_tests import map_merge_test_jobs
 from bot.features.runs.service.pins import list_pin_jobs
 from bot.state.feature_tables.standing_back import is_standing_back
 
@@ -12,4 +13,5 @@ def list_chores(caller: Caller, profile: str) -> Chores:
         return Chores()
     return Chores(
         pins=tuple(list_pin_jobs(caller, profile)),
+        merge_tests=tuple(map_merge_test_jobs(caller, profile).values()),
     )

@@ -20,8 +20,9 @@ from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.chore_arguments import Chores, ListChores
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
+from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
 from bot.features.runs.push_facts import PushCalled
-from bot.features.runs.service import listing, pins, requesting
+from bot.features.runs.service import listing, merge_tests, pins, requesting
 from bot.features.runs.service.chores import list_chores
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
@@ -221,6 +222,14 @@ class RunService:
     async def record_pin_report(self, caller: Caller, params: pin_arguments.ReportPins) -> bool:
         caller = await _build_agent_caller(caller, params.profile)
         return await pins.record_pin_report(self._calls, caller, params)
+
+    async def record_merge_test_offer(self, caller: Caller, params: OfferMergeTests) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        return await merge_tests.record_offer(self._calls, caller, params)
+
+    async def record_merge_test(self, caller: Caller, params: ReportMergeTest) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        return await merge_tests.record_merge_test(self._calls, caller, params)
 
     async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
         """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it

@@ -4,7 +4,9 @@ from bot.lab.sandbox.call import Call, Outcome
 from bot.lab.sandbox.model.commits import ancestry, found, parting, sha_of, sort_oldest_first
 from bot.lab.sandbox.model.records import Commit
 from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.tree import compute_tree_id
 from bot.lab.sandbox.paging import paged
+from bot.lab.sandbox.shapes.commit import rest_commit
 from bot.lab.sandbox.shapes.diff import list_changed_files
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, web_url
@@ -24,6 +26,23 @@ def list_commits(call: Call) -> Outcome:
         commits.append(commit)
         commit = call.listed.commits.get(commit.parent or "")
     return paged(call, commits, lambda commit: _describe_commit(call, commit))
+
+
+def show_git_commit(call: Call) -> Outcome:
+    """Show a commit as git stores it, with the real id of its tree."""
+    commit = found(call.store, call.repo, call.args["commit_sha"])
+    if commit is None:
+        raise not_found()
+    api, page = api_url(call.store, call.repo), web_url(call.store, call.repo)
+    shown = rest_commit(call.store, call.repo, commit.sha)["commit"]
+    del shown["comment_count"]
+    tree = compute_tree_id(commit.tree)
+    own, *parents = (
+        {"sha": sha, "url": f"{api}/git/commits/{sha}", "html_url": f"{page}/commit/{sha}"}
+        for sha in filter(None, (commit.sha, commit.parent, commit.merges))
+    )
+    shown["tree"] = {"sha": tree, "url": f"{api}/git/trees/{tree}"}
+    return Outcome(200, {**shown, **own, "node_id": f"C_{commit.sha}", "parents": parents})
 
 
 def compare(call: Call) -> Outcome:

@@ -1,6 +1,8 @@
 """What a commit has at each path: a file, a symbolic link or a submodule."""
 
 import hashlib
+from collections import defaultdict
+from collections.abc import Mapping
 from enum import StrEnum
 
 from immutables import Map
@@ -43,3 +45,20 @@ Tree = Map[str, Entry]
 def extract_files(tree: Tree) -> dict[str, bytes]:
     """Return the content of each file and symbolic link, by its path."""
     return {path: entry.content for path, entry in tree.items() if not entry.is_submodule}
+
+
+def compute_tree_id(tree: Mapping[str, Entry]) -> str:
+    """Compute the id that git gives to these entries."""
+    folders = defaultdict[str, dict[str, Entry]](dict)
+    rows = {}
+    for path, entry in tree.items():
+        name, _, rest = path.partition("/")
+        if rest:
+            folders[name][rest] = entry
+        else:
+            rows[name] = f"{entry.mode} {name}\0".encode() + bytes.fromhex(entry.sha)
+    for name, entries in folders.items():
+        # Git sorts a folder as if its name ended with a slash.
+        rows[f"{name}/"] = f"40000 {name}\0".encode() + bytes.fromhex(compute_tree_id(entries))
+    content = b"".join(rows[name] for name in sorted(rows))
+    return hashlib.sha1(b"tree %d\0%b" % (len(content), content), usedforsecurity=False).hexdigest()

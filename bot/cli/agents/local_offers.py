@@ -1,0 +1,26 @@
+"""Finds the merges that this machine can test without a running runner."""
+
+from collections.abc import Callable, Mapping
+
+from bot.cli.agents.run_control import locate_runner_folder
+from bot.errors import Misconfigured
+from bot.record.merge_tests import MergeTestOffer
+from bot.runner.recorded_profiles import load_recorded_profile
+
+
+def list_local_offers(
+    environment: Mapping[str, str], tell: Callable[[str], None]
+) -> tuple[MergeTestOffer, ...]:
+    """Return an offer for each profile whose runner has run here. ``tell`` prints why one cannot be used."""
+    try:
+        folder = locate_runner_folder(environment, None)
+    except Misconfigured:  # A server may have no home folder.
+        return ()
+    offers = []
+    for name in folder.list_recorded_profiles():
+        try:
+            if profile := load_recorded_profile(name, folder, environment):
+                offers.append(MergeTestOffer(name, profile.list_test_patterns()))
+        except Misconfigured as error:
+            tell(f"The profile {name} cannot test merges: {error}")
+    return tuple(offers)

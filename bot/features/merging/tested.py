@@ -1,0 +1,151 @@
+"""Lets a merge go on only if its result has passed the tests. Its coroutines raise Outage."""
+
+from collections.abc import Iterator, Sequence
+
+from bot.errors import Outage
+from bot.features.merging.candidate import Hold, MergeCandidate
+from bot.features.merging.dependencies import select_prerequisites
+from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
+from bot.frozen import replace
+from bot.github.pulls import Send
+from bot.state.feature_tables.merge_tests import (
+    MergedFiles,
+    MergeTest,
+    MergeTestOutcome,
+    find_last_test_entry,
+    has_fault_since,
+    list_finished_tests,
+)
+from bot.state.feature_tables.merges import (
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    MergeTestOrder,
+    PinnedPull,
+    UntestedReason,
+)
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
+from bot.vocabulary import IssueId, RepoId
+from bot.work.graph import find_reachable
+
+_STOPS = {
+    MergeTestOutcome.FAILED: Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAILED)),
+    MergeTestOutcome.CONFLICT: Hold(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT)),
+}
+
+
+async def judge_merge_test(
+    candidate: MergeCandidate, send: Send, base_commit: str = ""
+) -> Hold | None:
+    """Return the wait for the test of the candidate's merge or the stop after it, or ``None`` to go on.
+
+    The candidate may be any waiting pull request: it is judged with what the merges of its dependencies will give.
+    ``base_commit`` is the newest commit of its base, if the caller has read that. A runner gets the order once
+    the wait is stored as the candidate's own note.
+    """
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    if candidate.ignores_checks or not pinned.test_plan.profile:
+        return None
+    unmerged = _list_unmerged_dependencies(candidate)
+    if any(other.test_plan.untested is UntestedReason.UNTRUSTED for other in unmerged):
+        return None  # That code may run only once it is merged, so the test comes then.
+    if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
+        return None  # Its pins hold the merge, and may bring another head.
+    outlook = _MergeOutlook(candidate, unmerged, send, base_commit)
+    for test in _list_valid_tests(candidate):
+        if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
+            return _STOPS.get(test.outcome)
+    order = MergeTestOrder(
+        heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
+        after=find_last_test_entry(pinned.pull, state),
+    )
+    has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
+    cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
+    return Hold(MergeStage.WAITING, MergeNote(cause, (pinned.test_plan.profile,), test=order))
+
+
+def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
+    """List the waiting pull requests whose merges will change the candidate's base or siblings first, in order."""
+    pinned = candidate.pinned
+    waiting = {other.pull: other for other in candidate.request.waiting_pulls}
+
+    def list_direct_dependencies(pull: IssueId) -> tuple[IssueId, ...]:
+        dependent = replace(candidate, pinned=waiting[pull])
+        return select_prerequisites(pull, dependent.list_waiting_ahead(), candidate.audience)
+
+    needed = set(find_reachable(pinned.pull, list_direct_dependencies))
+    return [
+        other
+        for other in waiting.values()
+        if other.pull in needed
+        if other.pull.repo != pinned.pull.repo or other.base == pinned.base
+    ]
+
+
+def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
+    """Yield the tests that count if nothing has moved since, newest first. Only a pass outlasts its request."""
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    for test in reversed(list_finished_tests(pinned.pull, state)):
+        if test.outcome is MergeTestOutcome.PASSED or test.entry > candidate.request.entry:
+            yield test
+    if result := find_commit_result(pinned.pull, pinned.head, state):
+        own_files = MergedFiles(pinned.pull.repo, (result.base, result.commit))
+        siblings = (MergedFiles(repo, (commit,)) for repo, commit in result.siblings)
+        yield MergeTest(MergeTestOutcome.PASSED, (own_files, *siblings), bool(result.stand_ins))
+
+
+class _MergeOutlook:
+    """The files that the repositories will have after the merges of ``unmerged`` and of the candidate."""
+
+    def __init__(
+        self,
+        candidate: MergeCandidate,
+        unmerged: Sequence[PinnedPull],
+        send: Send,
+        base_commit: str,
+    ) -> None:
+        self._pinned = candidate.pinned
+        self._pulls = (*unmerged, candidate.pinned)
+        self._state = candidate.audience.state
+        self._send = send
+        self._tips = {candidate.pinned.pull.repo: base_commit} if base_commit else {}
+
+    async def matches(self, test: MergeTest) -> bool:
+        """Return whether ``test`` had exactly these files."""
+        for files in test.files:
+            remote = find_remote_repository(files.repo, self._state, self._send)
+            if remote is None or not await self._has_files(files, remote):
+                return False
+        return True
+
+    async def _has_files(self, tested: MergedFiles, remote: RemoteRepository) -> bool:
+        heads = (pinned.head for pinned in self._pulls if pinned.pull.repo == tested.repo)
+        commits = (await self._fetch_tip(tested.repo, remote), *heads)
+        if commits == tested.commits:
+            return True
+        # A merge gives the same files another commit.
+        tree = await _fetch_merged_tree(commits, remote)
+        return bool(tree) and tree == (
+            tested.tree or await _fetch_merged_tree(tested.commits, remote)
+        )
+
+    async def _fetch_tip(self, repo: RepoId, remote: RemoteRepository) -> str:
+        if repo not in self._tips:
+            branch = self._pinned.base
+            if repo != self._pinned.pull.repo:
+                branch = (await remote.fetch_merge_settings()).default_branch
+            self._tips[repo] = await remote.fetch_branch_tip(branch)
+        if not self._tips[repo]:
+            raise Outage(f"GitHub does not show the newest commit of {remote.name}")
+        return self._tips[repo]
+
+
+async def _fetch_merged_tree(commits: Sequence[str], remote: RemoteRepository) -> str:
+    """Fetch the id of the files that merging ``commits`` gives, or return "" if only a real merge could tell."""
+    *earlier, last = commits
+    for commit in earlier:
+        if await remote.fetch_merge_base(last, commit) != commit:
+            return ""
+    return await remote.fetch_tree_id(last)

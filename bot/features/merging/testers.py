@@ -1,0 +1,48 @@
+"""Decides which profile will test the merge of a pull request, or why none will. Pure."""
+
+from collections.abc import Sequence
+
+from bot.record.merge_tests import MergeTestOffer
+from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
+from bot.state.feature_tables.merges import MergeTestPlan, UntestedReason
+from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.model import State
+from bot.vocabulary import IssueId
+
+
+def plan_merge_test(
+    pull: IssueId, state: State, *, is_trusted: bool, own_offers: Sequence[MergeTestOffer] = ()
+) -> MergeTestPlan:
+    """Return who will test the merge of ``pull`` if something has moved.
+
+    ``is_trusted`` says that it comes from a branch of its own repository, and that its author may write there.
+    ``own_offers`` are those of the command that asks for the merge.
+    """
+    if not is_trusted:
+        return MergeTestPlan(untested=UntestedReason.UNTRUSTED)
+    results = get_pull_tests(pull, state).results
+    if results and results[-1].only_in_workspace:
+        return MergeTestPlan(untested=UntestedReason.WORKSPACE)
+    stored = MERGE_TEST_OFFERS.of(state)
+    offers = [
+        offer
+        for offer in (*own_offers, *(stored[runner] for runner in sorted(stored)))
+        if _may_test(offer.profile, pull, state)
+    ]
+    repository = str(state.repositories[pull.repo].snapshot.name)
+    for offer in offers:
+        if offer.covers(repository):
+            return MergeTestPlan(offer.profile)
+    return MergeTestPlan(untested=UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER)
+
+
+def _may_test(profile: str, pull: IssueId, state: State) -> bool:
+    agent = find_agent_by_name(profile, state)
+    if agent is None or pull.repo not in find_agent_repositories(agent, state):
+        return False
+    # What a runner's agent wrote runs only with its own profile, since another may lack the wrapper.
+    maker = get_repair_state(pull, state).maker
+    return maker == profile or maker not in PROFILE_ACCOUNTS.of(state)

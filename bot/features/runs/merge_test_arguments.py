@@ -1,0 +1,66 @@
+"""Defines what runners and the bot tell each other about the tests right before a merge.
+
+Runners import this module, so it must not import the state.
+"""
+
+from typing import Annotated, Literal
+
+from msgspec import Meta, Struct
+
+from bot.api.arguments import Arguments, Item
+from bot.features.runs.chore import Chore
+from bot.features.runs.pin_arguments import MAX_SIBLINGS_PER_RESULT, CommitId, ProfileName
+from bot.record.merge_tests import RepositoryPattern
+
+ReportedOutcome = Literal["passed", "failed", "conflict", "base-fails", "no-command", "fault"]
+
+
+class OfferMergeTests(Arguments, frozen=True):
+    """Say for which repositories ``runner`` tests merges from now on. Without ``patterns``, it has stopped."""
+
+    profile: ProfileName
+    runner: Annotated[str, Meta(pattern=r"\A[\w-]{1,40}\Z")]
+    patterns: Annotated[tuple[RepositoryPattern, ...], Meta(max_length=5_000)] = ()
+
+
+class PullHead(Struct, frozen=True):
+    """A pull request of the repository with the id ``repository_id``, at the commit that a request covers."""
+
+    repository_id: int
+    number: int
+    commit: str
+
+
+class MergeTestJob(Chore, frozen=True, kw_only=True):
+    """A pull request whose merge into the newest commit of the branch ``base`` is to be tested."""
+
+    base: str
+    heads: tuple[PullHead, ...]
+    """The unmerged pull requests that it depends on, in the order of their merges, and last itself."""
+    issues: tuple[int, ...]
+    """The items whose dependencies are its siblings."""
+    pinned_libraries: tuple[int, ...]
+    """The ids of the repositories that once stood in, and that it now gets through its pins."""
+    order: int
+    """The number that tells this job from earlier ones for the pull request."""
+
+
+class ReportedFiles(Struct, frozen=True):
+    """The files that result when the later ones of ``commits`` are merged into the first."""
+
+    repository_id: Annotated[int, Meta(ge=0, le=2**62)]
+    commits: Annotated[tuple[CommitId, ...], Meta(min_length=1, max_length=1_000)]
+    tree: CommitId | None = None
+    """The id of these files, or ``None`` if the commits conflict."""
+
+
+class ReportMergeTest(Arguments, frozen=True):
+    """Report the outcome of the job with the number ``order``. The answer says whether the bot took the report."""
+
+    profile: ProfileName
+    pull_request: Item
+    order: int
+    outcome: ReportedOutcome
+    files: ReportedFiles
+    siblings: Annotated[tuple[ReportedFiles, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
+    has_stand_ins: bool = False

@@ -1,0 +1,92 @@
+"""Lists the merges that runners must test, and takes their offers and results."""
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.errors import UserMistake
+from bot.features.merging.dependencies import list_issues_of_pull
+from bot.features.runs import merge_test_arguments as types
+from bot.features.runs.merge_test_facts import MergeTestCalled, MergeTestOfferCalled
+from bot.record.merge_tests import MergeTestOffer
+from bot.state.feature_tables.merge_tests import (
+    MERGE_TEST_OFFERS,
+    MergedFiles,
+    MergeTest,
+    MergeTestOutcome,
+    find_last_test_entry,
+    has_fault_since,
+)
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeTestOrder, PinnedPull
+from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.vocabulary import Index, IssueId, RepoId
+
+
+def map_merge_test_jobs(caller: Caller, profile: str) -> dict[IssueId, types.MergeTestJob]:
+    """Return the jobs for the runners of ``profile``, or for all profiles if that is empty, by pull request."""
+    state = caller.state
+    jobs = {}
+    for _, request in sorted(MERGE_REQUESTS.of(state).items()):
+        for pinned in request.waiting_pulls:
+            order = pinned.note.test if pinned.note else None
+            if order is None or order.after != find_last_test_entry(pinned.pull, state):
+                continue
+            if profile in ("", pinned.test_plan.profile) and pinned.pull.repo in caller.works:
+                jobs[pinned.pull] = _build_job(request, pinned, order, caller)
+    return jobs
+
+
+def _build_job(
+    request: MergeRequest, pinned: PinnedPull, order: MergeTestOrder, caller: Caller
+) -> types.MergeTestJob:
+    state = caller.state
+    pull = pinned.pull
+    repository = state.repositories[pull.repo].snapshot.name
+    items = (pull, *list_issues_of_pull(pull, state))
+    results = get_pull_tests(pull, state).results
+    libraries = {used.pin.repo for result in results for used in result.stand_ins}
+    return types.MergeTestJob(
+        pull_request=f"{repository}#{pull.number}",
+        repository=str(repository),
+        number=pull.number,
+        profile=pinned.test_plan.profile,
+        base=pinned.base,
+        heads=tuple(
+            types.PullHead(other.repo, other.number, head)
+            for other, head in order.heads
+            if other.repo in caller.sees
+        ),
+        issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
+        pinned_libraries=tuple(sorted(libraries & caller.sees)),
+        order=max(request.entry, order.after),
+    )
+
+
+async def record_merge_test(calls: Calls, caller: Caller, report: types.ReportMergeTest) -> bool:
+    """Record the outcome of a job, and return whether the caller still had that job. Raises UserMistake."""
+    pull = caller.resolve_item(report.pull_request)
+    if report.files.repository_id != pull.repo:
+        raise UserMistake(f"`files` must be those of the repository of {report.pull_request}")
+    job = map_merge_test_jobs(caller, caller.holder.agent).get(pull)
+    if job is None or job.order != report.order:
+        return False
+    outcome = MergeTestOutcome(report.outcome)
+    if outcome is MergeTestOutcome.FAULT and has_fault_since(pull, Index(job.order), caller.state):
+        return False  # A runner reports it again after each try.
+    files = tuple(
+        MergedFiles(RepoId(row.repository_id), row.commits, row.tree or "")
+        for row in (report.files, *report.siblings)
+        if row.repository_id in caller.sees
+    )
+    test = MergeTest(outcome, files, report.has_stand_ins)
+    await calls.submit_and_await_decision(MergeTestCalled(pull, test))
+    return True
+
+
+async def record_offer(calls: Calls, caller: Caller, params: types.OfferMergeTests) -> bool:
+    """Record a runner's offer, and return whether it is new."""
+    profile = caller.holder.agent
+    runner = f"{profile}/{params.runner}"
+    offer = MergeTestOffer(profile, params.patterns) if params.patterns else None
+    if MERGE_TEST_OFFERS.of(caller.state).get(runner) == offer:
+        return False
+    await calls.submit_and_await_decision(MergeTestOfferCalled(runner, offer))
+    return True

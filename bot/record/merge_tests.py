@@ -1,0 +1,27 @@
+"""Defines a runner's offer to test merges, as it is sent and as it is stored."""
+
+from fnmatch import fnmatchcase
+
+from bot.frozen import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class RepositoryPattern:
+    """Says whether the repositories whose names in lower case match ``pattern`` have a test command."""
+
+    pattern: str
+    has_tests: bool
+
+
+@dataclass(frozen=True, slots=True)
+class MergeTestOffer:
+    """Says that a process is ready to test merges with the commands of ``profile``."""
+
+    profile: str
+    patterns: tuple[RepositoryPattern, ...]
+    """The first one that matches a repository counts."""
+
+    def covers(self, repository: str) -> bool:
+        name = repository.casefold()
+        matching = (row for row in self.patterns if fnmatchcase(name, row.pattern))
+        return next((row.has_tests for row in matching), False)

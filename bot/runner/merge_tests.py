@@ -1,0 +1,175 @@
+"""Tests what the merge of a pull request would give. No agent takes part, and nothing is pushed."""
+
+from dataclasses import replace
+
+from bot.features.runs.merge_test_arguments import (
+    MergeTestJob,
+    PullHead,
+    ReportedFiles,
+    ReportedOutcome,
+    ReportMergeTest,
+)
+from bot.features.runs.operations import REPORT_MERGE_TEST
+from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.log import add_to_log
+from bot.runner.blame.base import run_checks_on_base
+from bot.runner.commit_tests import CommandFailure, CommitTester
+from bot.runner.git.branches import check_branch_name
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.trial_merge import try_merge
+from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
+from bot.runner.libraries.surroundings import gather_surroundings
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.toolchains.table import is_install_command
+from bot.vocabulary import IssueRef, RepoName
+
+_OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
+    "passed": "passes its tests",
+    "failed": "fails its tests",
+    "conflict": "has a conflict",
+    "base-fails": "fails its tests, but so does its base",
+    "no-command": "has no test command",
+    "fault": "cannot be tested for now",
+}
+
+
+class _JobOutdated(Exception):
+    """A pull request of the job has ended or has another head. The bot will notice that too."""
+
+
+class _CommitsConflict(Exception):
+    """The commits of one repository cannot be merged."""
+
+
+async def run_merge_test(parts: RunnerParts, job: MergeTestJob) -> None:
+    """Do ``job`` once, and report the outcome to the bot and the user. Raises Outage and OSError."""
+    try:
+        report = await _MergeTestRun(parts, job).run()
+    except _JobOutdated:
+        return
+    if await parts.bot.call_if_offered(REPORT_MERGE_TEST, report):
+        logs = "" if report.outcome == "passed" else f" (`ecos run logs '{job.pull_request}'`)"
+        detail = f"The merge of {job.pull_request} {_OUTCOME_TEXTS[report.outcome]}{logs}."
+        parts.report(RunnerEvent(event="notice", detail=detail))
+
+
+def _is_download_failure(failure: CommandFailure) -> bool:
+    return failure.is_set_up and bool(
+        failure.unreadable or is_install_command(failure.ending.command)
+    )
+
+
+class _MergeTestRun:
+    """One try of a job, with the newest commits of the base and of the siblings' default branches."""
+
+    def __init__(self, parts: RunnerParts, job: MergeTestJob) -> None:
+        self._parts = parts
+        self._job = job
+        files = parts.folder.get_issue_files(job.pull_request)
+        self._tester = CommitTester(parts, files, files.log)
+        self._merged_files: list[ReportedFiles] = []
+        """The files of the job's own repository, and then those of each sibling that was fetched."""
+        self._has_stand_ins = False
+
+    async def run(self) -> ReportMergeTest:
+        try:
+            outcome = await self._merge_and_test()
+        except _CommitsConflict:
+            outcome = "conflict"
+        except CannotStart as error:
+            add_to_log(self._tester.log, str(error))
+            outcome = "fault"
+        return ReportMergeTest(
+            profile=self._parts.profile.name,
+            pull_request=self._job.pull_request,
+            order=self._job.order,
+            outcome=outcome,
+            files=self._merged_files[0],
+            siblings=tuple(self._merged_files[1:]),
+            has_stand_ins=self._has_stand_ins,
+        )
+
+    async def _merge_and_test(self) -> ReportedOutcome:
+        parts = self._parts
+        job = self._job
+        base = await self._fetch_base()
+        commit = await self._merge_heads(base)
+        if not parts.profile.test_commands_for(job.repository):
+            return "no-command"
+        has_unmerged_dependencies = len(job.heads) > 1
+        fetcher = SiblingFetcher(parts, job.repository, is_quiet=True)
+        siblings = await fetcher.fetch(job.issues, only_merged=True)
+        if not has_unmerged_dependencies:
+            siblings = drop_pinned_libraries(
+                siblings, job.pinned_libraries, parts.profile, job.repository
+            )
+        surroundings = await gather_surroundings(
+            parts,
+            job.repository,
+            base.remote,
+            commit,
+            [await self._add_unmerged_work(sibling) for sibling in siblings],
+            with_stand_ins=has_unmerged_dependencies,
+        )
+        self._has_stand_ins = bool(surroundings.stand_ins)
+        target = CheckoutTarget(name_test_checkout(job.number), job.base, commit, base)
+        if await self._tester.test_unless_passed(target, surroundings) is None:
+            return "passed"
+        base_failure = await run_checks_on_base(parts, base, self._tester.log, with_tests=True)
+        if base_failure is None:
+            return "failed"
+        # A registry that is down says nothing about the base, and must not let an untested merge through.
+        return "fault" if _is_download_failure(base_failure) else "base-fails"
+
+    async def _fetch_base(self) -> BaseCommit:
+        job = self._job
+        pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
+        remote = await self._parts.pulls.fetch_repository(pull.repo)
+        check_branch_name(job.base, pull)
+        tip = await self._parts.workspaces.get_clone(remote).fetch_tip(remote, job.base)
+        return BaseCommit(job.repository, remote, job.base, tip, job.issues)
+
+    async def _add_unmerged_work(self, sibling: Sibling) -> Sibling:
+        """Return ``sibling``, which has its default branch, with the job's pull requests merged in."""
+        remote = sibling.remote
+        base = BaseCommit(sibling.repository, remote, remote.default_branch, sibling.commit)
+        numbers = [head.number for head in self._list_heads(base)]
+        return replace(
+            sibling,
+            commit=await self._merge_heads(base),
+            is_unmerged=bool(numbers),
+            pull_numbers=tuple(sorted({*sibling.pull_numbers, *numbers})),
+        )
+
+    def _list_heads(self, base: BaseCommit) -> list[PullHead]:
+        return [head for head in self._job.heads if head.repository_id == base.remote.id]
+
+    async def _merge_heads(self, base: BaseCommit) -> str:
+        """Merge the job's pull requests of one repository into ``base``, note the files, and return the commit."""
+        heads = [await self._fetch_head(base, head) for head in self._list_heads(base)]
+        commits = (base.commit, *heads)
+        names = " + ".join(commit[:12] for commit in commits)
+        add_to_log(self._tester.log, f"=== {base.branch} of {base.repository}: {names}")
+        merged = await try_merge(self._parts.workspaces, base, heads)
+        if merged is None:
+            add_to_log(self._tester.log, "These commits have a conflict.")
+            self._merged_files.append(ReportedFiles(base.remote.id, commits))
+            raise _CommitsConflict
+        clone = self._parts.workspaces.get_clone(base.remote)
+        tree = await clone.git("rev-parse", f"{merged}^{{tree}}")
+        self._merged_files.append(ReportedFiles(base.remote.id, commits, tree.strip()))
+        return merged
+
+    async def _fetch_head(self, base: BaseCommit, head: PullHead) -> str:
+        """Fetch the commit of ``head`` from a branch of its own repository, and never from a fork."""
+        pull = IssueRef(RepoName(*base.repository.split("/")), head.number)
+        branches = await self._parts.pulls.find_open_branches(pull, base.remote)
+        if branches is None:
+            raise _JobOutdated
+        check_branch_name(branches.head, pull)
+        refs = await self._parts.workspaces.get_clone(base.remote).fetch(base.remote, branches.head)
+        if refs.get(ORIGIN_REF_PREFIX + branches.head) != head.commit:
+            raise _JobOutdated
+        return head.commit

@@ -1,0 +1,27 @@
+"""Loads the profiles that runners have used on this machine, for the commands that work without a runner."""
+
+from collections.abc import Mapping
+
+from bot.errors import Misconfigured
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.folder import Folder
+
+
+def load_recorded_profile(
+    name: str, folder: Folder, environment: Mapping[str, str]
+) -> AgentLaunchProfile | None:
+    """Load a profile from the file that its last runner read, or return None if none has run in ``folder``.
+
+    A profile of that name from another file may lack the user's wrapper. Raises Misconfigured.
+    """
+    source = folder.read_profile_source(name)
+    if source is None:
+        return None
+    if source.path and not source.path.is_file():  # A pipe can be read only once.
+        raise Misconfigured(f"{source.path}, which had the profile {name}, cannot be read again")
+    profile = load_profile(name, source.path, environment)
+    if source.has_wrapper and not profile.has_wrapper:
+        raise Misconfigured(
+            f"{name} has lost its wrapper: restore it, or restart its runner to run without one"
+        )
+    return profile

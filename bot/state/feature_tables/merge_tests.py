@@ -1,0 +1,75 @@
+"""The tables of the tests that runners do right before a merge, and of the runners that offer them.
+
+``features/runs`` writes both.
+"""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.record.merge_tests import MergeTestOffer
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Index, IssueId, RepoId
+
+MAX_TESTS_PER_PULL = 10
+
+
+class MergeTestOutcome(StrEnum):
+    """What a runner found when it tried the result of a merge."""
+
+    PASSED = "passed"
+    FAILED = "failed"
+    CONFLICT = "conflict"
+    BASE_FAILS = "base-fails"
+    NO_COMMAND = "no-command"
+    FAULT = "fault"
+    """The tests could not run, as when a program is missing. The runner tries again."""
+
+
+@dataclass(frozen=True, slots=True)
+class MergedFiles:
+    """The files that ``repo`` has once the later ones of ``commits`` are merged into the first."""
+
+    repo: RepoId
+    commits: tuple[str, ...]
+    tree: str = ""
+    """The id of these files in git, if it is known."""
+
+
+@dataclass(frozen=True, slots=True)
+class MergeTest:
+    """One test of what the merge of a pull request would give."""
+
+    outcome: MergeTestOutcome
+    files: tuple[MergedFiles, ...]
+    """The files of the pull request's own repository, and then those of its siblings."""
+    has_stand_ins: bool = False
+    entry: Index = Index(0)
+
+
+MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])
+"""The last tests of the merge of each pull request, oldest first."""
+MERGE_TEST_OFFERS = FeatureTable("merge-test-offers", str, MergeTestOffer, whole=True)
+"""The offer of each runner that waits for work, by ``profile/name``. One that has crashed is expected back."""
+
+
+def list_merge_tests(pull: IssueId, state: State) -> tuple[MergeTest, ...]:
+    return MERGE_TESTS.of(state).get(pull, ())
+
+
+def list_finished_tests(pull: IssueId, state: State) -> list[MergeTest]:
+    tests = list_merge_tests(pull, state)
+    return [test for test in tests if test.outcome is not MergeTestOutcome.FAULT]
+
+
+def find_last_test_entry(pull: IssueId, state: State) -> Index:
+    """Return the log entry of the newest finished test of the merge of ``pull``, or 0 if there is none."""
+    return max((test.entry for test in list_finished_tests(pull, state)), default=Index(0))
+
+
+def has_fault_since(pull: IssueId, entry: Index, state: State) -> bool:
+    """Return whether the last try to test the merge of ``pull`` came after ``entry``, and could not run."""
+    return any(
+        test.outcome is MergeTestOutcome.FAULT and test.entry > entry
+        for test in list_merge_tests(pull, state)[-1:]
+    )
