@@ -20,6 +20,7 @@ from bot.features.merging.check_verdict import (
 )
 from bot.features.merging.dependencies import (
     evaluate_gate_after,
+    list_issues_of_pull,
     list_items_finished_by,
     list_merge_obstacles,
     select_prerequisites,
@@ -43,6 +44,7 @@ from bot.features.merging.whole_plan import (
 )
 from bot.github.objects import to_instant
 from bot.github.pulls import Send
+from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import (
     MergeCause,
@@ -51,7 +53,7 @@ from bot.state.feature_tables.merges import (
     PinnedPull,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage, list_stand_ins
-from bot.vocabulary import ItemState, PinStage
+from bot.vocabulary import IssueId, ItemState, PinStage
 
 
 async def judge_candidate(candidate: MergeCandidate, send: Send) -> Verdict:
@@ -212,10 +214,21 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
     ):
         return Hold(MergeStage.DEPENDENCY)
     stopped = [other.pull for other in candidate.request.pulls if other.pull not in expected_merges]
-    return (
-        Hold(MergeStage.DEPENDENCY)
-        if select_prerequisites(pinned.pull, stopped, audience)
-        else None
+    return Hold(MergeStage.DEPENDENCY) if _select_dependencies(candidate, stopped) else None
+
+
+def _select_dependencies(candidate: MergeCandidate, pulls: list[IssueId]) -> tuple[IssueId, ...]:
+    """Return those of ``pulls``, which belong to the same request, that the candidate depends on.
+
+    The candidate's gate cannot tell that, since it does not see pull requests in hidden repositories.
+    """
+    pull = candidate.pinned.pull
+    audience = candidate.audience
+    others = [other for other in pulls if other != pull]
+    needed = {dependency.item for dependency in collect_dependency_findings(pull, audience).open}
+    needed &= list_items_finished_by(others, audience)
+    return tuple(
+        other for other in others if needed & {other, *list_issues_of_pull(other, audience.state)}
     )
 
 
