@@ -27,6 +27,7 @@ from bot.features.polling.feature import POLLING
 from bot.features.readers.feature import READERS
 from bot.features.rollup.feature import ROLLUP
 from bot.features.runs.comment.feature import RUN_COMMENT_FEATURE
+from bot.features.runs.drops.feature import DROPPING
 from bot.features.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.sessions.feature import SHARING
 from bot.features.split.feature import SPLITTING
@@ -67,6 +68,7 @@ FEATURES: tuple[Feature, ...] = (
     PLAN_FINDER,
     STANDING_BACK,
     MERGING,
+    DROPPING,
 )
 
 

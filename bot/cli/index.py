@@ -131,6 +131,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             COMMENT_COMMANDS_MODULE,
             ("'api#12'",),
         ),
+        Entry("drop", "Take one issue's work out of its pull request", "plans", ("'web#7'",)),
         Entry(
             "merge",
             "Merge a pull request, or a whole plan",

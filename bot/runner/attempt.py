@@ -282,6 +282,7 @@ class AttemptExecutor:
         If there are any, the attempt holds the lock of its plan's branch, and has the newest commit there.
         """
         branch = workspace.branch
+        workspace.issue_to_revert = self.job.issue_to_revert
         if workspace.has_unpublished_commit:
             # First, since rebasing work twice would put conflict markers inside conflict markers.
             await self._branch_lock.acquire(workspace)

@@ -1,19 +1,29 @@
 """Keeps the description of a plan's pull request in step with its branch, which says what has joined."""
 
 import asyncio
+import re
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import takewhile
 
 from bot.errors import Outage
-from bot.runner.description import add_closing_line, add_issue_section, is_issue_described
+from bot.runner.description import (
+    add_closing_line,
+    add_issue_section,
+    is_issue_described,
+    render_section_marker,
+)
 from bot.runner.git.program import GitFailed
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient
 from bot.runner.saved_reports import SavedReport, locate_report, read_report
-from bot.vocabulary import IssueRef
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import IssueRef, Language
 
+_TEXTS = MessageTemplates(__file__)
+_SECTION_HEADING = re.compile(r"^# (`.*`)", re.MULTILINE)
 _MAX_DESCRIPTION_EDITS = 3
 """How often the runner tries to add a section while others keep replacing the description."""
 SECTION_WAITS_SECONDS = (0.5, 1, 2, 4, 8, 15)
@@ -38,17 +48,8 @@ class JoinedIssues:
         return description
 
     async def mend_description(self, pulls: PullRequestClient, pull: IssueRef) -> None:
-        """Add what the description of ``pull`` lacks, and repeat until the edit has survived. Raises Outage.
-
-        The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
-        """
-        for _ in range(_MAX_DESCRIPTION_EDITS):
-            description = await pulls.read_description(pull)
-            mended = self.add_missing_sections(description)
-            if mended == description:
-                return
-            await pulls.write_description(pull, mended, description)
-        raise Outage(f"the description of {pull} changes on GitHub all the time")
+        """Add what the description of ``pull`` lacks. Raises Outage."""
+        await edit_description(pulls, pull, self.add_missing_sections)
 
     async def wait_for_previous_section(
         self, pulls: PullRequestClient, workspace: Workspace
@@ -67,6 +68,46 @@ class JoinedIssues:
                 if is_issue_described(description, earlier_issues[-1]):
                     return
             await asyncio.sleep(seconds)
+
+
+async def edit_description(
+    pulls: PullRequestClient, pull: IssueRef, mend: Callable[[str], str]
+) -> None:
+    """Apply ``mend`` to the description of ``pull``, and repeat until the edit has survived. Raises Outage.
+
+    The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
+    """
+    for _ in range(_MAX_DESCRIPTION_EDITS):
+        description = await pulls.read_description(pull)
+        mended = mend(description)
+        if mended == description:
+            return
+        await pulls.write_description(pull, mended, description)
+    raise Outage(f"the description of {pull} changes on GitHub all the time")
+
+
+def strike_issue_section(description: str, issue: int, commit: str, language: Language) -> str:
+    """Return ``description`` without the lines that link a dropped ``issue``, and with its heading struck out.
+
+    The rest of its section stays, since a person may have written there.
+    """
+    above, marker, below = description.partition(render_section_marker(issue))
+    closing_line = rf"^Closes #{issue}[ \t]*(?:\r?\n|\Z)"
+    if marker:
+        trailers = rf"\A\s*(?:{closing_line})?(?:^Depends-On: \S+(?:\r?\n|\Z))*"
+        below = re.sub(trailers, "\n", below, flags=re.MULTILINE)
+        note = str(_TEXTS[language].section_dropped(commit=commit[:7]))
+        description = _strike_last_heading(above) + note + below
+    return re.sub(closing_line, "", description, flags=re.MULTILINE)
+
+
+def _strike_last_heading(text: str) -> str:
+    """Strike out the heading of the section with which ``text`` ends. One that found no room has none."""
+    headings = [*_SECTION_HEADING.finditer(text)]
+    if not headings or "\nCloses #" in text[headings[-1].end() :]:
+        return text
+    heading = headings[-1]
+    return f"{text[: heading.start()]}# ~~{heading[1]}~~{text[heading.end() :]}"
 
 
 async def read_joined_issues(parts: RunnerParts, workspace: Workspace) -> JoinedIssues:

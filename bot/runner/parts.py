@@ -130,6 +130,7 @@ class RunnerParts:
             siblings=siblings,
             undone_edits=undone_edits,
             has_changed_dependency="dependency-changed" in job.needs_repair,
+            dropped=job.dropped,
             earlier_decisions=self.get_agent_summary(job).read_report(job.turn).decisions,
             language=Language(job.language),
         )

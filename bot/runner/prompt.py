@@ -80,6 +80,13 @@ _DEPENDENCY_CHANGED_SECTION = """\
 The base branch, which is merged in here, or a repository that this work builds on has new commits.
 Make the work here fit them.
 """
+_DROPPED_SECTION = """\
+## Dropped work
+
+A person has dropped {issues}, and that work is taken out. Do not bring it back, and do not write it anew.
+Make the remaining work do without it. In a conflict, keep only the changes of the remaining work.
+If that cannot be done, ask.
+"""
 _EARLIER_DECISIONS_SECTION = """\
 ## Decisions of earlier attempts
 
@@ -124,6 +131,8 @@ class AttemptSituation:
     undone_edits: Sequence[str] = ()
     """The files of siblings that earlier attempts changed."""
     has_changed_dependency: bool = False
+    dropped: Sequence[str] = ()
+    """The dropped issues on which the work was built."""
     earlier_decisions: Sequence[str] = ()
     language: Language = Language.ENGLISH
     """The language of the issue's repository."""
@@ -172,6 +181,8 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.conflicts:
         yield _CONFLICTS_SECTION
         yield _format_block_quote("\n".join(situation.conflicts))
+    if situation.dropped:
+        yield _DROPPED_SECTION.format(issues=", ".join(situation.dropped))
     if situation.earlier_decisions:
         yield _EARLIER_DECISIONS_SECTION
         yield _format_block_quote("\n".join(situation.earlier_decisions))

@@ -54,6 +54,12 @@ def find_issue_commits(
     return commits_by_issue
 
 
+def list_commits_in_effect(commits: Sequence[BranchCommit]) -> list[BranchCommit]:
+    """List those of ``commits`` that are not reverted. A repair may be left of an issue whose work has fallen."""
+    undone = _find_undone(commits, _map_reverts_to_targets(commits))
+    return [commit for commit in commits if commit.sha not in undone]
+
+
 def _find_undone(commits: Sequence[BranchCommit], targets: Mapping[str, Iterable[str]]) -> set[str]:
     """Find the commits that have a revert which is not reverted itself."""
     undone = set[str]()

@@ -6,6 +6,7 @@ from bot.frozen import dataclass
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.branches import contains_change_of
+from bot.state.feature_tables.drops import list_dropped_bases
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
@@ -357,8 +358,10 @@ class DependencyGraph(Graph):
 
     def is_dependency_met(self, item: IssueId, dependency: Dependency) -> bool:
         """Return whether the dependency is done or, if ``item`` is a pull request, merged into its head or
-        base branch.
+        base branch. Work that was built on a dropped item goes on without it.
         """
+        if dependency.item in list_dropped_bases(item, self.state):
+            return True
         return is_done(dependency.item, self.state) or contains_change_of(
             item, dependency.item, self.state
         )

@@ -31,11 +31,18 @@ from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueRef, RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import REPO, FakeGitOrigin, publish_workspace, run_git_command
+from tests.runner.joining_harness import (
+    OWN_FILE,
+    get_pull,
+    list_subjects,
+    plan_together,
+    plan_two_issues,
+    read_file,
+    run_git,
+)
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = pytest.mark.anyio
-
-OWN_FILE = 'echo "$ECOS_ITEM" >> "issue-${ECOS_ITEM##*#}.txt"'
 
 
 @pytest.fixture
@@ -44,37 +51,6 @@ async def machine(tmp_path):
         opened.lab.person.merges = False
         yield opened
         assert opened.lab.faults() == []
-
-
-async def plan_together(machine, *issues):
-    entries = "".join(f"- [ ] {issue}\n" for issue in issues)
-    plan = machine.lab.open("api", "Sell things", f"## Sub-issues\n\n{entries}")
-    await machine.lab.stage.rest()
-    await machine.parts.bot.call(TOGETHER, runs.Together(plan))
-
-
-async def plan_two_issues(machine):
-    issues = machine.lab.open("api", "Add a table"), machine.lab.open("api", "Add an index")
-    await plan_together(machine, *issues)
-    return issues
-
-
-def get_pull(lab, issue):
-    [pull] = lab.pulls()[issue]
-    return pull
-
-
-def run_git(lab, issue, *arguments):
-    return lab.git.git.run(lab.issue(issue).at.repo, *arguments).decode()
-
-
-def list_subjects(lab, issue):
-    head = get_pull(lab, issue).branch.head
-    return run_git(lab, issue, "log", "--reverse", "--format=%s", head, "^main").splitlines()
-
-
-def read_file(lab, issue, path):
-    return run_git(lab, issue, "show", f"{get_pull(lab, issue).branch.head}:{path}")
 
 
 async def finish(machine, attempt):

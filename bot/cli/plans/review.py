@@ -46,6 +46,10 @@ def show_review(review: Json) -> None:
         print_safe_text("\nNo change needed, say the agents. Confirm each before you merge:")
     for issue in review["unchanged"]:
         print_safe_text("\n".join(_describe_unchanged_issue(issue)))
+    if review["dropped"]:
+        print_safe_text("\nDropped:")
+    for issue in review["dropped"]:
+        print_safe_text(f"  {_format_item(issue)}")
     if review["missing"] or review["lines_without_issue"]:
         print_safe_text("\nStill missing:")
     for issue in review["missing"]:

@@ -29,6 +29,7 @@ from bot.state.feature_tables.pull_tests import (
     get_pull_tests,
     list_stand_ins,
 )
+from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.repairs import (
     RepairReason,
     find_issue_for_repair,
@@ -40,8 +41,9 @@ from bot.state.model import State
 from bot.text.agent_reports import read_agent_report
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language, TextId
+from bot.work.endings import get_end_reason
 from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
-from bot.work.reasons import TAKEN_STATUSES
+from bot.work.reasons import TAKEN_STATUSES, ReasonKind
 from bot.work.texts import render_reason
 
 Json = dict[str, Any]
@@ -83,6 +85,11 @@ def describe_review(plan: IssueId, audience: Audience, language: Language, live:
             _describe_issue_without_pull(issue, audience, language, finder)
             for issue in missing
             if issue not in unchanged
+        ],
+        "dropped": [
+            audience.describe_as_json(issue)
+            for issue in find_contained_work(plan, work)
+            if get_end_reason(issue, audience.state) is ReasonKind.NOT_PLANNED
         ],
         "lines_without_issue": [
             words
@@ -243,6 +250,7 @@ def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
         issue
         for issue in sorted({*near.closes, *near.implements})
         if audience.can_see_item(issue) and issue in audience.state.items
+        if not is_work_removed(issue, pull, audience.state)
     ]
 
 

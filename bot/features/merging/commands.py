@@ -192,7 +192,7 @@ async def _fetch_listing_for_comment(
     """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage."""
     written = asked.inbound
     state = asked.state
-    if not isinstance(written, CommentWritten) or not await _is_new_comment_by_person(
+    if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(
         written, asked, asking
     ):
         return ()
@@ -222,7 +222,7 @@ async def _fetch_listing_for_comment(
     return (listed,)
 
 
-async def _is_new_comment_by_person(
+async def is_new_comment_by_person(
     written: CommentWritten, asked: GatherRequest, asking: GatherSources
 ) -> bool:
     """Return whether the comment is the unedited words of a person, and not a text that was posted for an agent."""

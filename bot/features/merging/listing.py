@@ -5,6 +5,7 @@ from dataclasses import field
 
 from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_unfinished_pulls
 from bot.features.merging.dependencies import map_dependents
+from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.remote_repository import (
     MergeablePull,
     fetch_pull,
@@ -96,9 +97,11 @@ async def fetch_merge_listing(
         if is_by_writer and remote_pull.is_from_own_repository:
             trusted.add(pull)
         if pull not in old_enough:
-            refused[pull] = OmissionReason.JOINED_LATER
+            refused[pull] = LeftOut(pull, OmissionReason.JOINED_LATER)
         elif pull != item and not is_by_writer:
-            refused[pull] = OmissionReason.OUTSIDER
+            refused[pull] = LeftOut(pull, OmissionReason.OUTSIDER)
+        elif dropped := await fetch_dropped_issues(pull, state, send):
+            refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped))
     side_pulls = {pull for pull in shown if shown[pull].is_for_side_branch}
     selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls)
     if just_closed := await _find_just_closed(selection, audience, send):

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Mapping
 from enum import StrEnum
 
 from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
+from bot.features.merging.dropped_work import list_dropped_issues
 from bot.frozen import dataclass, replace
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import (
@@ -25,6 +26,7 @@ class OmissionReason(StrEnum):
     OUTSIDER = "outsider"
     JOINED_LATER = "joined-later"
     WAITS = "waits"
+    DROPPED_WORK = "dropped-work"
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +37,8 @@ class LeftOut:
     why: OmissionReason
     waits_for: tuple[IssueId, ...] = ()
     """The pull requests that it needs first, and the issues that it needs and that have no pull request."""
+    dropped: tuple[IssueId, ...] = ()
+    """The dropped issues whose work it still has."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +64,7 @@ def select_pulls(
     pulls: Iterable[IssueId],
     audience: Audience,
     *,
-    refused: Mapping[IssueId, OmissionReason],
+    refused: Mapping[IssueId, LeftOut],
     side_pulls: Collection[IssueId],
     just_closed: Collection[IssueId] = (),
 ) -> MergeSelection:
@@ -73,7 +77,7 @@ def select_pulls(
     all_obstacles = set[IssueId]()
     for pull in pulls:
         if pull in refused:
-            left_out.append(LeftOut(pull, refused[pull]))
+            left_out.append(refused[pull])
             continue
         ahead = [other for other in taken if other not in side_pulls]
         obstacles = {
@@ -107,7 +111,14 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     own_pulls = find_open_pulls(item, audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
     branches = BRANCHES.of(state)
-    refused = {pull: OmissionReason.OUTSIDER for pull in own_pulls if _is_by_outsider(pull, state)}
+    refused = {
+        pull: LeftOut(pull, OmissionReason.OUTSIDER)
+        for pull in own_pulls
+        if _is_by_outsider(pull, state)
+    }
+    for pull in own_pulls:
+        if list_dropped_issues(pull, state):
+            refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK)
     taken = select_pulls(
         [pull for pull in steps if pull in own_pulls],
         audience,
@@ -117,7 +128,7 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     free = tuple(steps[pull] for pull in taken)
     stopped = tuple(step for pull, step in steps.items() if pull not in taken)
     alone = dict.fromkeys(steps.keys() - own_pulls, "elsewhere")
-    alone |= {pull: reason.value for pull, reason in refused.items()}
+    alone |= {pull: row.why.value for pull, row in refused.items()}
     return MergePreview(replace(order, free=free, stopped=stopped), alone)
 
 

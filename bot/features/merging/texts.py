@@ -7,6 +7,7 @@ from typing import ClassVar
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
+from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle
 from bot.features.merging.tested_texts import announce_test, explain_untested_merge
@@ -174,6 +175,8 @@ def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> str:
     """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
+    if row.dropped:
+        return str(explain_note(build_drop_note(row.dropped), row.pull, audience, language))
     cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)
     if cycle and row.why is OmissionReason.WAITS:
         return str(explain_cycle(cycle, audience, language))

@@ -25,6 +25,7 @@ from bot.features.merging.dependencies import (
     list_merge_obstacles,
     select_prerequisites,
 )
+from bot.features.merging.dropped_work import judge_dropped_work, list_dropped_issues
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.landings.guard import judge_landings
 from bot.features.merging.pin_commit import moves_only_pins
@@ -99,6 +100,10 @@ async def _judge_pull(
         return PinCommit(new_head)
     if ending := change or await _find_reason_to_stop(candidate, send):
         return ending
+    if list_dropped_issues(pinned.pull, state) and (
+        hold := await judge_dropped_work(pinned.pull, state, send)
+    ):
+        return hold
     if not await remote.may_write(candidate.request.by):
         return Hold(MergeStage.NO_RIGHT)
     as_user = state.app is not None and state.app.as_user
@@ -159,6 +164,8 @@ async def _take_last_look(
     change = _find_change_since_request(pinned, remote_pull)
     if verdict := change or judge_merge_state(candidate, remote_pull, checks):
         return verdict
+    if hold := await judge_dropped_work(pinned.pull, candidate.audience.state, remote.send):
+        return hold
     has_base_moved = await remote.fetch_branch_tip(pinned.base) != base_commit
     return WAIT if has_base_moved else ReadyToMerge(base_commit)
 

@@ -231,6 +231,10 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     branch: str | None = None
     needs_repair: tuple[str, ...] = ()
     depends_on: tuple[str, ...] = ()
+    dropped: tuple[str, ...] = ()
+    """The dropped issues on which the work was built, and whose work must not come back."""
+    issue_to_revert: int | None = None
+    """The dropped issue whose revert has conflicts, which this repair resolves."""
     is_last: bool = False
     """Whether the issue's attempts or repairs are used up if this attempt fails."""
     is_last_today: bool = False

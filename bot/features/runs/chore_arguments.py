@@ -4,6 +4,7 @@ from msgspec import Struct
 
 from bot.api.arguments import Arguments
 from bot.features.runs.chore import Chore
+from bot.features.runs.drops.arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob, ProfileName
 
@@ -17,9 +18,10 @@ class ListChores(Arguments, frozen=True):
 class Chores(Struct, frozen=True, kw_only=True):
     """The waiting chores. Each kind has a field, so that a runner ignores the kinds that it does not know."""
 
+    reverts: tuple[RevertJob, ...] = ()
     pins: tuple[PinJob, ...] = ()
     merge_tests: tuple[MergeTestJob, ...] = ()
 
     def list_all(self) -> list[Chore]:
         """List the chores in the order in which a runner tries them."""
-        return [*self.pins, *self.merge_tests]
+        return [*self.reverts, *self.pins, *self.merge_tests]

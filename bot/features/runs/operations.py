@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
 from bot.features.runs import chore_arguments, merge_test_arguments, pin_arguments
+from bot.features.runs.drops import arguments as drops
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -152,6 +153,29 @@ SET = Operation(
     params=types.Set,
     result=types.ProfileRow,
     handler=lambda bot: _get_run_service(bot).set_limits,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+DROP = Operation(
+    name="runs.drop",
+    params=drops.DropIssue,
+    result=drops.DropPreview,
+    handler=lambda bot: _get_run_service(bot).drop_issue,
+    effect=IDEMPOTENT,
+    slow=True,
+)
+FOLLOW_DROP = Operation(
+    name="runs.follow_drop",
+    params=drops.FollowDrop,
+    result=drops.DropProgress,
+    handler=lambda bot: _get_run_service(bot).follow_drop,
+    effect=READS,
+)
+REPORT_REVERT = Operation(
+    name="runs.report_revert",
+    params=drops.ReportRevert,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_revert,
     effect=IDEMPOTENT,
     right=RUNNER,
 )

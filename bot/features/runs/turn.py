@@ -35,6 +35,8 @@ class TurnCause(StrEnum):
     RESERVED = "reserved"
     """The repair is left to the agent that made the pull request, for a limited time."""
     MERGING = "merging"
+    DROPPING = "dropping"
+    """The work of a dropped issue is being taken out of the pull request."""
     BACKOFF = "backoff"
     """The runner or its agent had a fault, and is tried again later."""
     BLOCKED = "blocked"
@@ -81,6 +83,8 @@ class TurnCause(StrEnum):
     """The issue's work was taken out of its pull request."""
     MANUAL_STEP = "manual-step"
     DROPPED = "dropped"
+    DROPPED_WORK = "dropped-work"
+    """The pull request has the work of a dropped issue, and nobody is taking it out."""
     CYCLE = "cycle"
     ASSIGNED = "assigned"
     REVIEW = "review"
@@ -101,6 +105,7 @@ class TurnCause(StrEnum):
 _MOVER_BY_CAUSE = {
     TurnCause.RUNNING: Mover.AGENT,
     TurnCause.QUEUED: Mover.RUNNER,
+    TurnCause.DROPPING: Mover.RUNNER,
     TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
     TurnCause.LATER_TESTS: Mover.RUNNER,
     TurnCause.CHECKS_PENDING: Mover.CI,

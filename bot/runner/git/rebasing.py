@@ -30,7 +30,7 @@ async def rebase_work(
         work_commit = await tree.git(
             "commit-tree", "-p", record.start, "-m", "Your work", f"{record.commit}^{{tree}}"
         )
-        commit, new_conflicts = await _apply_and_commit(
+        commit, new_conflicts = await apply_and_commit(
             tree, start, "cherry-pick", "--no-commit", work_commit.strip()
         )
         conflicts |= new_conflicts
@@ -77,12 +77,12 @@ async def _make_start_commit(
         return base, {}
     # With the same name, a conflict has the same markers each time, and its resolution carries over.
     tree.write_remote_refs({ORIGIN_REF_PREFIX + base_name: base}, base_name)
-    return await _apply_and_commit(
+    return await apply_and_commit(
         tree, tip, "merge", "--no-ff", "--no-commit", ORIGIN_REF_PREFIX + base_name
     )
 
 
-async def _apply_and_commit(
+async def apply_and_commit(
     tree: WorkingTree, head: str, *command: str
 ) -> tuple[str, dict[str, FileConflict]]:
     """Run a merge or a cherry-pick on ``head``, and commit the result even if it has conflicts.
@@ -102,7 +102,7 @@ async def _apply_and_commit(
     ]
     message = "Merge the base" if is_merge else "Unpublished work"
     commit = await tree.commit_index(message, head, files)
-    object_ids = await _read_object_ids(tree, unmerged)
+    object_ids = await read_object_ids(tree, unmerged)
     # Stage 1 is the common version, 2 the head's, and 3 the base's or the work's.
     github_stages = {"2", "3"} if is_merge else {"2"}
     conflicts = {}
@@ -166,7 +166,7 @@ async def drop_edited_conflicts(tree: WorkingTree, record: WorkspaceRecord) -> N
 
     If conflict markers are left in such a file, the check before publishing finds them.
     """
-    object_ids = await _read_object_ids(tree, record.conflicts)
+    object_ids = await read_object_ids(tree, record.conflicts)
     record.conflicts = {
         path: conflict
         for path, conflict in record.conflicts.items()
@@ -182,7 +182,7 @@ async def read_unmerged_entries(tree: WorkingTree) -> UnmergedEntries:
     return stages
 
 
-async def _read_object_ids(tree: WorkingTree, paths: Iterable[str]) -> dict[str, str]:
+async def read_object_ids(tree: WorkingTree, paths: Iterable[str]) -> dict[str, str]:
     """Return the object id of each of ``paths`` that is in git's index."""
     wanted_paths = {*paths}
     lines = split_nul_separated(await tree.git("ls-files", "-z", "--stage")) if wanted_paths else ()

@@ -70,6 +70,8 @@ class WorkspaceRecord:
     """The files of siblings that agents changed since the last push, each as ``../NAME/PATH``."""
     submodule_heads: dict[str, str] | None = None
     """The commit that each submodule had checked out when the runner last looked. Earlier versions lack it."""
+    reverted_issue: int | None = None
+    """The dropped issue whose revert is part of the unpublished work."""
     joint_branch: str = ""
     """The plan's branch on GitHub, if the work joins one. ``branch`` is then only on this machine."""
 

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.errors import Outage
-from bot.runner.git import rebasing
+from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import (
     check_not_rejected,
@@ -95,6 +95,8 @@ class Workspace:
         """The numbers of the issues that have work on the plan's branch, in the order in which they joined,
         each with its newest commit.
         """
+        self.issue_to_revert: int | None = None
+        """The dropped issue whose work :meth:`prepare` takes out of the files."""
         self.shared_objects_folder = self._clone.path / "objects"
         """The clone's folder of git objects, which the working tree borrows."""
         self.set_aside_location = ""
@@ -276,6 +278,12 @@ class Workspace:
                 self._initialize_record(branch, refs)
             tree = await self._sync_tree_and_record(git)
             await self._rebase_if_outdated(git, tree, refs)
+            if self.issue_to_revert != self._record.reverted_issue:
+                self._save_record(busy=True)
+                reverted = await reverting.restart_with_revert(
+                    tree, self._record, self.issue_to_revert
+                )
+                await self._store_commit_and_record(git, reverted)
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
             return tuple(self._record.conflicts)
@@ -599,6 +607,7 @@ class Workspace:
             sent="",
             had_conflicts=False,
             undone_edits=(),
+            reverted_issue=None,
         )
         self._save_record(busy=True)
         (await self._open_tree(git)).move_branch_to(commit)
@@ -619,7 +628,9 @@ class Workspace:
         record = self._record
         parents = record.parents
         if self._joint_branch:
-            message = add_issue_trailer(message, self.ref.number)
+            revert_message = await reverting.describe_revert(self._clone.git, record)
+            # With this issue's trailer, dropping it too would bring the reverted work back.
+            message = revert_message or add_issue_trailer(message, self.ref.number)
             if self.merges_base and changes.edited and not record.had_conflicts:
                 subject = f"Merge branch '{self.base}'"
                 parents = (

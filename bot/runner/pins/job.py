@@ -12,13 +12,11 @@ from bot.runner.blame.base import run_checks_on_base
 from bot.runner.commit_tests import CommandFailure, CommitTester
 from bot.runner.description import render_pin_subject
 from bot.runner.git.author import SigningFailed, UserCommitMaker
-from bot.runner.git.branches import check_branch_name
-from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected, is_passing_git_failure
-from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.clone import PushRejected, is_passing_git_failure
+from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import GitFailed
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.record import WorkspaceRecord
-from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.stand_ins import find_pin_for_profile
@@ -26,6 +24,7 @@ from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.pins.moving import MergedLibrary, PinCommandFailed, PinMover
 from bot.runner.pins.reporting import PinReporter
+from bot.runner.pull_head import fetch_pull_head
 from bot.runner.pulls import RemoteRepository
 from bot.toolchains.table import find_pin, is_install_command
 from bot.vocabulary import IssueRef, PinKind, PinStage, RepoName
@@ -48,7 +47,7 @@ async def run_pin_job(parts: RunnerParts, job: PinJob, tries: EarlierTries) -> N
     is_waiting = job.stage is PinStage.RELEASE and job.head == tries.head and tries.known_tags
     if is_waiting and not await _has_new_tags(parts, tries):
         return
-    head = await _fetch_head(parts, job)
+    head = await fetch_pull_head(parts, job, job.issues)
     if head is None or head.commit in job.finished_commits:
         return
     if tries.head != head.commit:
@@ -65,25 +64,6 @@ async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
         if await parts.workspaces.get_mirror(remote).list_remote_tags(remote) != tags:
             return True
     return False
-
-
-async def _fetch_head(parts: RunnerParts, job: PinJob) -> CheckoutTarget | None:
-    """Fetch the newest commit of the pull request. Return ``None`` if the runner must not push to its branch."""
-    pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
-    remote = await parts.pulls.fetch_repository(pull.repo)
-    branches = await parts.pulls.find_open_branches(pull, remote)
-    if branches is None or branches.head == remote.default_branch:
-        return None
-    check_branch_name(branches.head, pull)
-    check_branch_name(branches.base, pull)
-    clone = parts.workspaces.get_clone(remote)
-    clone.make_folder()
-    refs = await clone.fetch(remote, branches.head, branches.base)
-    if (commit := refs.get(ORIGIN_REF_PREFIX + branches.head)) is None:
-        return None
-    base_commit = await clone.git("merge-base", commit, refs[ORIGIN_REF_PREFIX + branches.base])
-    base = BaseCommit(job.repository, remote, branches.base, base_commit.strip(), job.issues)
-    return CheckoutTarget(name_test_checkout(job.number), branches.head, commit, base)
 
 
 class _PinJobRun:

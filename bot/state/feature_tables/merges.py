@@ -52,6 +52,7 @@ class MergeCause(StrEnum):
     REQUIRED_CHECKS_FAILED = "required-checks-failed"
     WORKFLOW_INVALID = "workflow-invalid"
     UNSTABLE = "unstable"
+    DROPPED_WORK = "dropped-work"
     TURN = "turn"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"

@@ -2,6 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.features.runs.chore_arguments import Chores
+from bot.features.runs.service.drops import list_revert_jobs
 from bot.features.runs.service.merge_tests import map_merge_test_jobs
 from bot.features.runs.service.pins import list_pin_jobs
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -12,6 +13,7 @@ def list_chores(caller: Caller, profile: str) -> Chores:
     if is_standing_back(caller.state):
         return Chores()
     return Chores(
+        reverts=tuple(list_revert_jobs(caller, profile)),
         pins=tuple(list_pin_jobs(caller, profile)),
         merge_tests=tuple(map_merge_test_jobs(caller, profile).values()),
     )

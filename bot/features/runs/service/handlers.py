@@ -18,11 +18,12 @@ from bot.features.runs import pin_arguments, rules
 from bot.features.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.chore_arguments import Chores, ListChores
+from bot.features.runs.drops import arguments as drop_types
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
 from bot.features.runs.push_facts import PushCalled
-from bot.features.runs.service import listing, merge_tests, pins, requesting
+from bot.features.runs.service import drops, listing, merge_tests, pins, requesting
 from bot.features.runs.service.chores import list_chores
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
@@ -101,6 +102,20 @@ class RunService:
             is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
             dashboard_url=self.dashboard_url,
         )
+
+    async def drop_issue(
+        self, caller: Caller, params: drop_types.DropIssue
+    ) -> drop_types.DropPreview:
+        return await drops.drop_issue(self._calls, caller, params)
+
+    async def follow_drop(
+        self, caller: Caller, params: drop_types.FollowDrop
+    ) -> drop_types.DropProgress:
+        return drops.describe_progress(caller, params)
+
+    async def record_revert(self, caller: Caller, params: drop_types.ReportRevert) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        return await drops.record_revert(self._calls, caller, params)
 
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
         """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""

@@ -64,7 +64,8 @@ from bot.state.feature_tables.attempts import (
     get_profile_account,
 )
 from bot.state.feature_tables.claims import find_closing_pull
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
@@ -627,6 +628,25 @@ def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.Ear
     )
 
 
+def _name_dropped_bases(caller: Caller, issue: IssueId) -> tuple[str, ...]:
+    """Name what ``issue`` and its joint pull request go on without, as far as their readers may know of it."""
+    state = caller.state
+    items = filter(None, (issue, find_joined_pull(issue, state)))
+    bases = {basis for item in items for basis in list_dropped_bases(item, state)}
+    known = (basis for basis in sorted(bases) if may_readers_know(state, basis.repo, issue.repo))
+    return tuple(str(name) for name in map(caller.format_item_name, known) if name)
+
+
+def _find_issue_to_revert(issue: IssueId, state: State) -> int | None:
+    """Return the number of a dropped issue whose revert conflicts in the joint pull request of ``issue``."""
+    pull = find_joined_pull(issue, state)
+    drops = list_pending_drops(pull, state) if pull else {}
+    return next(
+        (dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT),
+        None,
+    )
+
+
 def _add_attempt_to_job(
     caller: Caller, state: State, job: types.RunnerJob, booking: AttemptBooking
 ) -> types.RunnerJob | None:
@@ -640,6 +660,8 @@ def _add_attempt_to_job(
     return replace_struct(
         job,
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
+        dropped=_name_dropped_bases(caller, booking.item),
+        issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,

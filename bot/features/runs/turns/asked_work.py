@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from bot.features.merging.dropped_work import list_pulls_with_dropped_work
 from bot.features.runs.turns.live_facts import Runner
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import MARKS
@@ -27,6 +28,7 @@ def find_asked_work(work: WorkModel, runners: Sequence[Runner]) -> set[IssueId]:
     asked = {issue for issue in given if is_open_issue_in_served_repo(issue, state)}
     for plan in plans:
         asked |= {plan, *find_remaining_items(plan, work)}
+    asked |= {pull for pull in list_pulls_with_dropped_work(state) if work.sees(pull.repo)}
     unvisited = [*asked]
     while unvisited:
         awaited = {*work.list_awaited_items(unvisited.pop())} - asked

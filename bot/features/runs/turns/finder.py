@@ -6,6 +6,7 @@ from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.turn import Mover, Turn, TurnCause
 from bot.features.runs.turns.asked_work import find_asked_work
+from bot.features.runs.turns.drops import find_drop_turn
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.turns.runners import StartTurnFinder, is_agent_at_work
@@ -112,7 +113,7 @@ class TurnFinder:
             case ReasonKind.WORK_REMOVED:
                 return Turn(item, TurnCause.WORK_REMOVED, reasons[0].items[0])
             case ReasonKind.OPEN_PULL:
-                return Turn(item, find_pull_cause(item, self.work), item)
+                return self._find_turn_at_pull(item, item)
             case ReasonKind.HAS_PULL | ReasonKind.IMPLEMENTED:
                 return self._find_pull_turn(item, reasons[0])
             case ReasonKind.TAKEN if ReasonKind.OPEN_PARTS in kinds:
@@ -217,7 +218,7 @@ class TurnFinder:
             return Turn(issue, TurnCause.RUNNING, pull, claim.holder.agent)
         to_repair = find_pull_to_repair(issue, state)
         if not to_repair or not self.work.sees(to_repair.repo) or is_awaiting_merge(pull, state):
-            return Turn(issue, find_pull_cause(pull, self.work), pull)
+            return self._find_turn_at_pull(issue, pull)
         is_persons_work = (
             get_stored_marks(issue, state).manual_assignees
             or (claim and (claim.is_repairing or not claim.holder.agent))
@@ -226,3 +227,10 @@ class TurnFinder:
         if is_persons_work:
             return Turn(issue, TurnCause.ASSIGNED, to_repair)
         return self._starts.find_turn(issue, to_repair)
+
+    def _find_turn_at_pull(self, item: IssueId, pull: IssueId) -> Turn:
+        """Return the turn at ``item``, which is the open ``pull`` or one of its issues that needs no agent."""
+        cause = find_pull_cause(pull, self.work)
+        if cause is TurnCause.DROPPED_WORK:
+            return find_drop_turn(item, pull, self.work, self._live)
+        return Turn(item, cause, pull)

@@ -1,5 +1,6 @@
 """Says whose turn it is at an open pull request."""
 
+from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.runs.turn import TurnCause
 from bot.state.feature_tables.ci_runs import (
     CheckFailureCause,
@@ -33,6 +34,8 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     """
     state = work.state
     snapshot = state.items[pull]
+    if is_agent_pull(pull, state) and list_dropped_issues(pull, state):
+        return TurnCause.DROPPED_WORK
     if merge := find_merge_request(pull, state):
         _, pinned = merge
         if find_pin_obstacle(pull, state.heads.get(pull, ""), state):

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import TypedDict
 
+from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
@@ -18,16 +19,25 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
     work = audience.work
     reasons = work.explain_status(turn.item).reasons
-    stopped_plan = find_stopped_plan(turn.item, work) if turn.cause is TurnCause.STOPPED else None
     return TEXTS[language].turn(
         cause=turn.cause.value,
         item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
-        name=str(audience.render_short_name(stopped_plan or turn.item)),
+        name=str(audience.render_short_name(_find_item_for_command(turn, audience))),
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         profile=turn.profile,
         label=audience.state.policy.agent_rules.label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
     )
+
+
+def _find_item_for_command(turn: Turn, audience: Audience) -> IssueId:
+    """Return the item that the remedy's command names: a stopped plan, a dropped issue, or the turn's own."""
+    if turn.cause is TurnCause.STOPPED:
+        return find_stopped_plan(turn.item, audience.work) or turn.item
+    if turn.cause is TurnCause.DROPPED_WORK and turn.pull:
+        dropped = list_dropped_issues(turn.pull, audience.state)
+        return next(filter(audience.can_see_item, dropped), turn.item)
+    return turn.item
 
 
 def render_turn_with_mover(turn: Turn, audience: Audience, language: Language) -> Markdown:

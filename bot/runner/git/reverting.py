@@ -1,0 +1,86 @@
+"""Takes all commits of one issue out of a plan's branch, and keeps the base that they merged in."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.runner.git.issue_trailers import read_branch_commits
+from bot.runner.git.program import Git
+from bot.runner.git.rebasing import apply_and_commit, read_object_ids
+from bot.runner.git.record import FileConflict, WorkspaceRecord
+from bot.runner.git.tree import WorkingTree
+from bot.text.issue_commits import DROP_TRAILER, BranchCommit, list_commits_in_effect
+
+
+async def list_commits_to_revert(git: Git, head: str, base: str, issue: int) -> list[BranchCommit]:
+    """List the commits of ``issue`` that are in effect on the branch at ``head``, oldest first."""
+    commits = list_commits_in_effect(await read_branch_commits(git, head, base))
+    return [commit for commit in commits if issue in commit.list_issues()]
+
+
+def build_revert_message(commits: Sequence[BranchCommit], issue: int) -> str:
+    """Return the message of the commit that reverts ``commits``, in git's own words."""
+    lines = "\n".join(f"This reverts commit {commit.sha}." for commit in commits)
+    return f'Revert "{commits[0].subject}"\n\n{lines}\n\n{DROP_TRAILER}: {issue}'
+
+
+async def revert_commits(
+    tree: WorkingTree, head: str, commits: Sequence[BranchCommit]
+) -> tuple[str, dict[str, FileConflict]]:
+    """Check out ``head`` without the work of ``commits``. Return that scratch commit, and its conflicts.
+
+    ``git revert`` of a merge would also take out the base, or bring back a conflict. So this builds what each
+    commit would be without the issue, and carries that difference on to the next.
+    """
+    conflicts: dict[str, FileConflict] = {}
+
+    async def apply(onto: str, *command: str) -> str:
+        await tree.check_out(onto, clean=False)
+        commit, new_conflicts = await apply_and_commit(tree, onto, *command)
+        conflicts.update(new_conflicts)
+        return commit
+
+    undo = ""
+    for commit in commits:
+        without_issue, *merged = (await tree.git("rev-parse", f"{commit.sha}^@")).split()
+        if undo:
+            without_issue = await apply(without_issue, "cherry-pick", "--no-commit", undo)
+        for base in merged:
+            without_issue = await apply(without_issue, "merge", "--no-ff", "--no-commit", base)
+        options = ("-p", commit.sha, "-m", "Without the dropped work")
+        undo = (await tree.git("commit-tree", *options, f"{without_issue}^{{tree}}")).strip()
+    reverted = await apply(head, "cherry-pick", "--no-commit", undo)
+    return reverted, {
+        path: replace(conflicts[path], content=object_id, is_with_base=False)
+        for path, object_id in (await read_object_ids(tree, conflicts)).items()
+    }
+
+
+async def restart_with_revert(
+    tree: WorkingTree, record: WorkspaceRecord, issue: int | None
+) -> WorkspaceRecord:
+    """Make the revert of ``issue`` part of a workspace's unpublished work, and return the updated record.
+
+    Work on the revert of another issue is given up, since that was reopened or is out by now.
+    """
+    commit = record.commit
+    conflicts = dict(record.conflicts)
+    if record.reverted_issue:
+        commit = record.start
+        conflicts = {
+            path: conflict for path, conflict in conflicts.items() if conflict.is_with_base
+        }
+        await tree.check_out(commit, clean=False)
+    if issue and (
+        commits := await list_commits_to_revert(tree.git, record.pushed, record.base, issue)
+    ):
+        commit, new_conflicts = await revert_commits(tree, commit, commits)
+        conflicts |= new_conflicts
+    return replace(record, commit=commit, conflicts=conflicts, reverted_issue=issue, set_up=False)
+
+
+async def describe_revert(git: Git, record: WorkspaceRecord) -> str:
+    """Return the commit message for a workspace's unpublished revert, or "" if it has none."""
+    issue = record.reverted_issue
+    if issue and (commits := await list_commits_to_revert(git, record.pushed, record.base, issue)):
+        return build_revert_message(commits, issue)
+    return ""

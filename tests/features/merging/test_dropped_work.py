@@ -1,0 +1,83 @@
+"""ecos never merges the work of an issue that is closed as not planned, and only a person with rights drops one."""
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.merging.arguments import ListMerge, RequestMerge
+from bot.features.runs.drops.arguments import DropIssue
+from bot.github.own.agent_mark import render_agent_mark
+from bot.github.writes.marker import hash_text
+from bot.lab.sandbox import acts
+from bot.vocabulary import Permission
+from bot.work.endings import is_dropped
+from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
+from tests.features.merging.merging_harness import start_waiting
+from tests.replica.harness import parse_issue_name
+
+
+def test_pull_request_of_an_issue_closed_as_not_planned_is_left_out_before_the_next_poll():
+    desk = MergeHarness(polls=True)
+    desk.do(acts.CloseIssue, desk.issues[2], completed=False)
+    desk.do(acts.CloseIssue, desk.issues[1], completed=True)
+
+    listed = desk.ask(ListMerge(desk.plan))
+
+    assert len(listed.pulls) == 2
+    assert f"`ecos drop 'gerivdb/{desk.issues[2]}'`" in listed.left_out[0].note
+
+
+def test_issue_closed_after_the_request_stops_its_merge_despite_checks_and_before_the_next_poll():
+    desk = MergeHarness(polls=True)
+    desk.ask(RequestMerge(desk.plan, desk.list_shown(), despite_checks=True))
+    desk.do(acts.CloseIssue, desk.issues[2], completed=False)
+    desk.settle()
+
+    assert desk.list_merged() == [FIRST, SECOND]
+    assert "which was dropped" in desk.read_thread()
+
+
+def test_issue_closed_as_not_planned_stops_a_merge_that_waits_for_checks():
+    desk = start_waiting()
+    desk.do(acts.CloseIssue, desk.issues[2], completed=False)
+    desk.settle()
+
+    assert desk.list_stages() == ["waiting", "waiting", "cancelled"]
+
+
+def test_only_a_new_comment_of_a_person_with_write_rights_drops_an_issue():
+    desk = start_waiting()
+    issue = desk.issues[2]
+    desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.TRIAGE))
+    desk.act(acts.SetRole("anna", parse_issue_name(SECOND).repo, "tom", Permission.WRITE))
+    desk.says("tom", issue, "/ecos drop")
+    desk.says("tom", SECOND, f"/ecos drop gerivdb/{issue}")
+    desk.says("anna", issue, "/ecos drop the index")
+    desk.says("anna", issue, f"/ecos drop\n\n{render_agent_mark(hash_text('words'))}")
+    desk.says("anna", issue, "Hm.")
+    comment = desk.world.store.comments_on(desk.id(issue))[-1]
+    desk.act(acts.EditComment("anna", comment.id, "/ecos drop"))
+    desk.settle()
+    assert all(map(desk.is_open, (*desk.issues, *PULLS)))
+
+    desk.says("anna", issue, "/ecos drop")
+
+    assert is_dropped(desk.id(issue), desk.state)
+    assert not desk.is_open(THIRD)
+    assert "which was dropped" in desk.ask(ListMerge(desk.plan)).request[2].note
+
+
+def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
+    desk = MergeHarness(polls=True)
+    other = desk.open("anna", "WAZAA", "Another part")
+    desk.do(acts.EditIssue, THIRD, body=f"Closes gerivdb/{other}\nCloses gerivdb/{desk.issues[2]}")
+    desk.settle()
+    desk.do(acts.MergePull, FIRST)
+    refusals = {
+        desk.issues[0]: "is merged already",
+        desk.plan: "has open parts",
+        SECOND: "is no issue",
+        other: "cannot tell which commits",
+    }
+    for item, words in refusals.items():
+        with pytest.raises(UserMistake, match=words):
+            desk.ask(DropIssue(item, confirm=True))

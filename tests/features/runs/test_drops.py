@@ -1,0 +1,82 @@
+"""What dropping an issue does to its run, and whose turn it is meanwhile."""
+
+import pytest
+
+from bot.features.awareness.needs import describe_entry, list_needs
+from bot.features.merging.arguments import ListMerge
+from bot.features.runs.arguments import Enroll
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.drops.arguments import DropIssue, ReportRevert
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from tests.features.claims.harness import MINUTE
+from tests.features.runs.joint_harness import API, WEB, JointHarness
+from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+
+
+def read_brief(harness):
+    audience = Audience(harness.state, harness.history.get_text, "", None, harness.now)
+    return "\n".join(describe_entry(need, audience) for need in list_needs(audience, NO_LIVE_FACTS))
+
+
+def test_drop_by_comment_first_names_dependents_and_needs_a_person_if_no_runner_does_it():
+    harness = JointHarness()
+    dependent = harness.add(WEB, harness.issue)
+    for _ in range(2):
+        harness.settle()
+        harness.join(harness.job())
+    harness.says("anna", harness.issue, "/ecos drop")
+    reply = harness.world.store.comments_on(harness.id(harness.issue))[-1].body
+    assert "Nothing is dropped yet" in reply
+    assert dependent.replace("#", "\\#") in reply
+    assert harness.is_open(harness.issue)
+
+    harness.says("anna", harness.issue, "/ecos drop --yes")
+    assert "ecos drop" not in read_brief(harness)
+    harness.ask(Enroll("other"))
+    assert not harness.ask(ReportRevert("other", harness.issue, "a" * 40, "empty"))
+    harness.wait(31 * MINUTE)
+    assert harness.ask(ListMerge(harness.plan)).pulls == ()
+    assert "ecos drop" in read_brief(harness)
+
+    harness.does(acts.ReopenIssue, "anna", harness.issue)
+    assert harness.ask(ListChores()).reverts == ()
+    assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
+
+
+@pytest.mark.long
+def test_drop_stops_a_running_agent_and_keeps_agents_from_an_issue_that_has_not_begun():
+    harness = JointHarness(polls=True)
+    job = harness.job()
+    later = harness.add(API)
+    waiting = harness.add(WEB, later)
+    harness.settle()
+    harness.ask(DropIssue(harness.issue, confirm=True))
+    assert harness.ask(DropIssue(later, confirm=True)).waiting_for_it == (f"gerivdb/{waiting}",)
+    harness.die()
+    harness.settle()
+
+    assert harness.beat(job).stop
+    assert harness.next(2).job is None
+    assert [*map(harness.standing, (later, waiting))] == ["dropped", "blocked"]
+
+
+def test_lone_pull_request_without_its_closing_line_is_left_out_closed_and_redone_after_reopening():
+    harness = RunHarness()
+    job = harness.job()
+    harness.deliver(job)
+    pull = f"WAZAA#{NUMBER}"
+    harness.act(acts.EditIssue("anna", WAZAA, NUMBER, body="Work"))
+    harness.act(acts.CloseIssue("anna", WAZAA, job.number, completed=False))
+    harness.settle()
+    assert harness.ask(ListMerge(pull)).pulls == ()
+    assert "ecos drop" in read_brief(harness)
+
+    harness.ask(DropIssue(harness.issue, confirm=True))
+    harness.settle()
+    assert not harness.is_open(pull)
+    assert harness.ask(DropIssue(harness.issue, confirm=True)).is_dropped
+
+    harness.does(acts.ReopenIssue, "anna", harness.issue)
+    assert harness.job().number == job.number
