@@ -303,3 +303,22 @@ def test_review_lists_decisions_as_the_agents_escaped_words(capsys):
     assert shown.count("Cents") == 1
     assert MARKUP not in shown
     assert not {"\u202e", "\x1b"} & set(printed + shown)
+
+
+def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(capsys):
+    harness = RunHarness()
+    job = harness.job()
+    harness.act(harness.build_open_pull_act(job))
+    deliver(harness, job, "DECISION: Cents")
+    harness.act(acts.OpenPull("anna", WAZAA, "Other", "", 61, {"a.py": "other"}))
+    harness.does(acts.MergePull, "anna", "WAZAA#61")
+    repair = harness.job()
+    show_review(Visitor(harness, "anna").json(path_of(harness)))
+    printed = capsys.readouterr().out
+    assert "It has a conflict with its base." in printed
+    assert "Changes are requested." not in printed
+
+    harness.act(acts.Push("anna", WAZAA, 60, rebase=True))
+    deliver(harness, repair, "DECISION: Cents\nDECISION: Euros")
+    decisions = Visitor(harness, "anna").json(path_of(harness))["decisions"]
+    assert [row["agent_decision"] for row in decisions] == ["Cents", "Euros"]

@@ -6,6 +6,7 @@ Each text is the rest of a sentence that begins with the name of the pull reques
 from collections.abc import Iterable
 
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import LibraryPin
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.views import get_issue_ref
@@ -37,6 +38,8 @@ def describe_pin_stage(
     state = audience.state
     stage = find_pin_stage(pull, head, state)
     if stage is None or stage is PinStage.UNMERGED:
+        return None
+    if stage is PinStage.DUE and is_held_by_library_branch(pull, state):
         return None
     obstacle = find_pin_obstacle(pull, head, state)
     stood_in = [stand_in.pin.repo for stand_in in list_stand_ins(pull, head, state)]
