@@ -29,6 +29,7 @@ from bot.features.rollup.feature import ROLLUP
 from bot.features.runs.comment.feature import RUN_COMMENT_FEATURE
 from bot.features.runs.drops.feature import DROPPING
 from bot.features.runs.feature import AGENT_RUNS_FEATURE
+from bot.features.runs.removals.feature import REMOVALS
 from bot.features.sessions.feature import SHARING
 from bot.features.split.feature import SPLITTING
 from bot.features.standing_back.feature import STANDING_BACK
@@ -61,6 +62,7 @@ FEATURES: tuple[Feature, ...] = (
     CI,
     REPAIRING,
     AGENT_RUNS_FEATURE,
+    REMOVALS,
     RUN_COMMENT_FEATURE,
     FOLDING,
     POLLING,

@@ -22,6 +22,7 @@ from bot.runner.description import (
     render_joint_pull_title,
     render_pull_description,
     render_pull_title,
+    restore_closing_line,
 )
 from bot.runner.git.workspace import Workspace
 from bot.runner.joint_description import read_joined_issues
@@ -81,18 +82,34 @@ async def open_or_update_pull(
             workspace.ref, workspace.branch, title, joined.add_missing_sections(opening)
         )
         if not pull.created:
-            await joined.mend_description(parts.pulls, IssueRef(workspace.ref.repo, pull.number))
+            ref = IssueRef(workspace.ref.repo, pull.number)
+            await joined.mend_description(parts.pulls, ref)
+            if job.is_redone:
+                await _describe_redone_work(parts, job, report, ref)
         return pull
     body = render_pull_description(job, report, issue, template)
     title = render_pull_title(_mask_title(parts, job))
     pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, body)
     ref = IssueRef(workspace.ref.repo, pull.number)
-    if report.has_news and not pull.created:
+    if job.is_redone and not pull.created:
+        await _describe_redone_work(parts, job, report, ref)
+    elif report.has_news and not pull.created:
         await post_report(parts, job, report, ref)
     if job.joint:
         joined = await read_joined_issues(parts, workspace)
         await joined.mend_description(parts.pulls, ref)
     return pull
+
+
+async def _describe_redone_work(
+    parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef
+) -> None:
+    """Let ``pull`` close the issue again, and report the new work, since the description is about the old."""
+    description = await parts.pulls.read_description(pull)
+    if (restored := restore_closing_line(description, job.number)) != description:
+        await parts.pulls.write_description(pull, restored, description)
+    if report.has_news:
+        await post_report(parts, job, report, pull)
 
 
 def keep_report(

@@ -188,7 +188,17 @@ def add_closing_line(description: str, issue: int) -> str:
     """Return ``description`` with a line that closes ``issue``, unless it describes that issue. Raises Outage."""
     if is_issue_described(description, issue):
         return description
-    return _add_ending(description, f"Closes #{issue}", f"#{issue}")
+    return restore_closing_line(description, issue)
+
+
+def restore_closing_line(description: str, issue: int) -> str:
+    """Return ``description`` with a line that closes ``issue``, even if a person has deleted it. Raises Outage."""
+    line = f"Closes #{issue}"
+    return (
+        description
+        if line in description.splitlines()
+        else _add_ending(description, line, f"#{issue}")
+    )
 
 
 def _add_ending(description: str, ending: str, item: str) -> str:

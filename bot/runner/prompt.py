@@ -253,13 +253,13 @@ def _render_failed_check(check: FailedCheck) -> Iterator[str]:
 
 
 def _render_review(review: ReviewRow) -> Iterator[str]:
-    pull = review.get("pull_request")
+    place = review.get("issue") or review.get("pull_request")
     yield _format_entry_heading(
         review.get("by"),
         review.get("origin"),
         review.get("verdict"),
         review.get("at"),
-        pull and f"on {pull}",
+        place and f"on {place}",
     )
     location = format_comment_location(review) if review.get("path") else None
     text = remove_footers(review.get("text") or "")

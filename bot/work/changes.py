@@ -21,6 +21,7 @@ from bot.state.feature_tables.plans import (
     PLAN_ENTRIES,
     TRACKED_MASTERS,
 )
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -41,6 +42,7 @@ _TABLES_AFFECTING_OTHER_ITEMS = (
     DROPPED_BASES,
     BRANCHES,
     JOINT_RUN_MEMBERS,
+    REMOVED_WORK,
 )
 """The tables in which a change to one item's row can affect other items."""
 _TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (

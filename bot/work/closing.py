@@ -104,6 +104,13 @@ def determine_how_pull_closes_issues(
     return closers
 
 
+def is_closed_by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
+    """Return whether GitHub itself closes ``issue`` at the merge of ``pull``, and says so in the issue's thread."""
+    statement = state.statements.get(Origin(pull))
+    evidence = statement.evidence if statement else ()
+    return any(piece.keyword and piece.link.target == issue for piece in evidence)
+
+
 def list_issues_pull_is_said_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
     """List the issues that ``pull`` is said to close, even if only an author without triage rights says so.
 

@@ -6,23 +6,10 @@ that have joined the pull request.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from bot.features.branches.tracking import list_pulls_carried_by_merge
 from bot.github import reader
-from bot.github.writes.single_call import (
-    build_close_issue_call,
-    resend_planned_call,
-    send_planned_call,
-    skip_if_no_call_planned,
-)
-from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.decision_needs import (
@@ -33,18 +20,20 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import MessageRenderer
 from bot.record.action import Action, Reply
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.kind import kind
-from bot.record.link import Link, Origin
+from bot.record.link import Link
 from bot.record.message import Message
 from bot.state import table
 from bot.state.feature_tables.agents import is_unregistered_bot
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, is_merge_unread
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
+from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -53,7 +42,7 @@ from bot.state.visibility import may_readers_know
 from bot.text.links import apply_github_closing_keywords
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
-from bot.work.closing import determine_closer_without_github_keyword
+from bot.work.closing import determine_closer_without_github_keyword, is_closed_by_github
 from bot.work.endings import is_done
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.status_inputs import find_items_to_read_for_status
@@ -102,15 +91,17 @@ def close_issues_after_merge(
     )
     pull_by_issue |= dict(_list_closings_from_description(inbound, situation, state))
     for issue, pull in pull_by_issue.items():
+        if is_work_removed(issue, pull, state):
+            continue
         merged_at = state.since.get(pull, situation.now)
         if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(
             issue.repo, state
         ):
             continue
         yield CloseMerged(issue, merged_at)
-        should_comment = get_silence_end(
-            issue, state
-        ) <= situation.now and not _is_closed_by_github(pull, issue, state)
+        should_comment = get_silence_end(issue, state) <= situation.now and not is_closed_by_github(
+            pull, issue, state
+        )
         if should_comment and reply_limit.has_room_for_reply(issue, situation):
             visible_pull = pull if may_readers_know(state, pull.repo, issue.repo) else None
             yield Reply(issue, (ClosedByMerge(visible_pull),))
@@ -172,24 +163,19 @@ def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[I
         for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after)
     )
     newly_joined = {member.pull for member in members if member and member.pull}
-    for pull in sorted({*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}):
+    pulls = {*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}
+    for pull in sorted(pulls.union(BRANCH_READINGS.find_changed_keys(before, after))):
         landed_before = _list_landed_members(pull, before)
         for issue in _list_landed_members(pull, after):
-            if issue not in landed_before and not _is_closed_by_github(pull, issue, after):
+            if issue not in landed_before and not is_closed_by_github(pull, issue, after):
                 yield issue, pull
 
 
 def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
-    """Return the issues that joined ``pull``, or none if its change is not on the default branch yet."""
+    """Return the issues that joined ``pull``, or none until their work is known to be on the default branch."""
     has_landed = has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
-    return list(list_pull_members(pull, state)) if has_landed else []
-
-
-def _is_closed_by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
-    """Return whether GitHub itself closes ``issue`` at the merge of ``pull``, and says so in the issue's thread."""
-    statement = state.statements.get(Origin(pull))
-    evidence = statement.evidence if statement else ()
-    return any(piece.keyword and piece.link.target == issue for piece in evidence)
+    members = list(list_pull_members(pull, state)) if has_landed else []
+    return [] if members and is_merge_unread(pull, state) else members
 
 
 def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bool:
@@ -278,13 +264,6 @@ async def _find_issues_github_leaves_open(
     return sorted(closed_by_other_words - closed_by_github)
 
 
-def _attach_close_call(task: WriteTask, action: CloseMerged, audience: Audience) -> WriteTask:
-    """Return ``task`` with the call that closes the issue, unless that was closed or reopened since the merge."""
-    if not _is_open_since_merge(action.item, action.at, audience.state):
-        return task
-    return replace(task, plan=build_close_issue_call(task))
-
-
 MESSAGE_RENDERER = MessageRenderer(
     ClosedByMerge,
     lambda message, audience: TEXTS[audience.language].closed(
@@ -292,14 +271,8 @@ MESSAGE_RENDERER = MessageRenderer(
     ),
 )
 NEEDS = DecisionNeeds(_list_read_keys, ask=_fetch_closable_issues)
-WRITE_KIND = WriteKind(
-    action=CloseMerged,
-    target=make_item_target("state"),
-    urgency=WritePriority.GATE,
-    late_duplicate=LateWriteHarm.NONE,
-    perform=send_planned_call,
-    settle=resend_planned_call,
+WRITE_KIND = define_state_write(
+    CloseMerged,
+    is_due=lambda action, audience: _is_open_since_merge(action.item, action.at, audience.state),
     describe=lambda action, log: f"close {log.format_item(action.item)}",
-    worded=_attach_close_call,
-    idle=lambda task, _: skip_if_no_call_planned(task),
 )

@@ -18,6 +18,7 @@ from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import (
     ClaimedEarly,
     ConsentNoted,
+    PlanStillStopped,
     ReadyShown,
     WorkRefusalReason,
     WorkRefused,
@@ -59,6 +60,7 @@ from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
 from bot.work.status import build_work_for_readers
 from bot.work.status_inputs import find_items_to_read_for_status
+from bot.work.stops import find_stopped_plan
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,6 +253,8 @@ def _handle_issue_command(
         return CommandAnswer(refusal)
     if call.verb is WorkCallVerb.CLAIM and (barred := _find_agent_refusal(call, situation)):
         return CommandAnswer(barred)
+    if call.verb is WorkCallVerb.RELEASE and find_stopped_plan(item, work):
+        return CommandAnswer(PlanStillStopped(item), outcome)
     is_unready = call.verb is WorkCallVerb.CLAIM and list_reasons_not_ready(item, work)
     return CommandAnswer(ClaimedEarly(item) if is_unready else None, outcome)
 

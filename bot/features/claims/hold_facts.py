@@ -18,6 +18,7 @@ from bot.state.feature_tables.holds import (
     QuestionAnswer,
     find_unsettled_question,
 )
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
@@ -123,7 +124,7 @@ class QuestionSettled(Fact):
 
 @kind("stop-lifted")
 class StopLifted(Fact):
-    """The fact that runners may take ``item`` again, after ``/ecos stop`` or a question of ecos.
+    """The fact that runners may take ``item`` again, after a stop, a question of ecos, or the loss of its work.
 
     What the issue has used so far still counts against its limits.
     """
@@ -254,6 +255,8 @@ def settle_last_question(branch: State, item: IssueId, index: Index) -> None:
 def _fold_stop_lifted(branch: State, fact: StopLifted, index: Index, now: Instant) -> None:
     if agent_run := AGENT_RUNS.of(branch).get(fact.item):
         AGENT_RUNS.put(branch, fact.item, replace(agent_run, need=None), index)
+    if removed := REMOVED_WORK.of(branch).get(fact.item):
+        REMOVED_WORK.put(branch, fact.item, replace(removed, is_released=True), index)
 
 
 def _record_question_comment(

@@ -68,6 +68,13 @@ class ClaimedEarly(Message):
     item: IssueId
 
 
+@kind("plan-still-stopped")
+class PlanStillStopped(Message):
+    """The reply that a repair or a release is recorded, but starts nothing while the plan of ``item`` is stopped."""
+
+    item: IssueId
+
+
 @kind("claim-ending")
 class ClaimEnding(Message):
     """The warning that the claim of ``login`` on the thread's issue expires at ``until``."""

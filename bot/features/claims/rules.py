@@ -39,6 +39,7 @@ from bot.state.feature_tables.claims import (
     Claim,
     ClaimStage,
     find_closing_pull,
+    find_pull_that_lost_work,
 )
 from bot.state.feature_tables.holds import (
     QuestionAnswer,
@@ -316,16 +317,20 @@ def identify_wait_for_person(item: IssueId, state: State) -> TextId | None:
         return None
     if question := find_open_question(item, state):
         return question.text
-    return (
-        TextId("") if find_intervention_reason(item, state) is InterventionReason.STOPPED else None
-    )
+    return TextId("") if _waits_for_release(item, state) else None
+
+
+def _waits_for_release(item: IssueId, state: State) -> bool:
+    """Return whether a person has stopped ``item``, or has taken its work out of its pull request."""
+    is_stopped = find_intervention_reason(item, state) is InterventionReason.STOPPED
+    return is_stopped or find_pull_that_lost_work(item, state) is not None
 
 
 def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
     """Yield the facts by which a person's claim or release ends everything for which the issue waits for a person."""
     if has_lapses(call.item, state):
         yield LapsesCleared(call.item)
-    if find_intervention_reason(call.item, state) is InterventionReason.STOPPED:
+    if _waits_for_release(call.item, state):
         yield StopLifted(call.item)
     if find_open_question(call.item, state):
         yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now))
@@ -347,6 +352,7 @@ def _find_claim_refusal_reason(
         find_open_question(call.item, state)
         or list_excess_release_times(call.item, state)
         or is_manual_step(call.item, state)
+        or find_pull_that_lost_work(call.item, state)
     )
     if occupancy is None and on_hold and not is_person:
         return WorkRefusalReason.NOT_READY

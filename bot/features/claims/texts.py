@@ -17,6 +17,7 @@ from bot.features.claims.messages import (
     ClaimEnding,
     ClaimLost,
     ConsentNoted,
+    PlanStillStopped,
     ReadyShown,
     WorkRefusalReason,
     WorkRefused,
@@ -27,6 +28,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.model import State
+from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 from bot.work.ranking import (
@@ -38,6 +40,7 @@ from bot.work.ranking import (
     group_by_status,
 )
 from bot.work.status import WorkModel
+from bot.work.stops import find_stopped_plan
 from bot.work.texts import ItemNamer, render_reasons, render_who_took_issue
 
 TEXTS = MessageTemplates(__file__)
@@ -72,7 +75,7 @@ def render_work_refusal(
         if message.reason is WorkRefusalReason.UNFINISHED
         else partial(list_reasons_not_ready, work=work)
     )
-    return TEXTS[language].refused(
+    refusal = TEXTS[language].refused(
         reason=message.reason.value,
         name=name(message.item),
         status=render_who_took_issue(message.taken, language) if message.taken else "",
@@ -82,6 +85,9 @@ def render_work_refusal(
         if message.reason is WorkRefusalReason.BUDGET
         else MAX_NOTES_PER_ISSUE,
     )
+    if message.reason is WorkRefusalReason.NOT_HOLDER and find_stopped_plan(message.item, work):
+        return Markdown(" ").join((refusal, render_plan_stop(message.item, work, name, language)))
+    return refusal
 
 
 def render_barrier_refusal(
@@ -114,6 +120,15 @@ def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
     return render_barrier_refusal(
         message, audience.state, audience.render_item_link, audience.language
     )
+
+
+def render_plan_stop(
+    item: IssueId, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH
+) -> Markdown:
+    """Render the sentences that point from ``item`` to its stopped plan. The plan may have been released since."""
+    plan = find_stopped_plan(item, work)
+    ref = str(get_issue_ref(work.state, plan)) if plan else ""
+    return TEXTS[language].plan_stopped(plan=name(plan) if plan else "", ref=ref)
 
 
 def render_early_claim_warning(
@@ -202,6 +217,12 @@ MESSAGE_RENDERERS = (
     MessageRenderer(
         ClaimedEarly,
         lambda message, audience: render_early_claim_warning(
+            message.item, audience.work, audience.render_item_link, audience.language
+        ),
+    ),
+    MessageRenderer(
+        PlanStillStopped,
+        lambda message, audience: render_plan_stop(
             message.item, audience.work, audience.render_item_link, audience.language
         ),
     ),

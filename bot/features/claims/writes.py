@@ -14,12 +14,10 @@ from bot.github.writes.assignee import settle_assignee, write_assignee
 from bot.github.writes.label import Label, is_own_label_present, settle_label, write_label
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.single_call import (
-    build_close_issue_call,
-    resend_planned_call,
-    send_planned_call,
     skip_if_no_call_planned,
 )
 from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.act.write_kind import (
     LateWriteHarm,
     WriteKind,
@@ -179,16 +177,14 @@ def _attach_assignment_call(task: WriteTask, action: Assign, audience: Audience)
     )
 
 
-def _attach_close_call(task: WriteTask, action: Close, audience: Audience) -> WriteTask:
-    """Return ``task`` with the call that closes the issue, if it is still reported as done and nothing blocks it."""
+def _is_still_done(action: Close, audience: Audience) -> bool:
+    """Return whether the issue is still reported as done, and nothing blocks it."""
     occupancy = find_taken_reason(action.item, audience.state)
-    if (
-        occupancy is None
-        or occupancy.stage is not ClaimStage.DONE
-        or audience.work.find_reasons_against_closing(action.item)
-    ):
-        return task
-    return replace(task, plan=build_close_issue_call(task))
+    return (
+        occupancy is not None
+        and occupancy.stage is ClaimStage.DONE
+        and not audience.work.find_reasons_against_closing(action.item)
+    )
 
 
 def _find_earliest_close_time(action: Close, context: WorkerContext) -> Instant:
@@ -231,16 +227,10 @@ WRITE_KINDS = (
         worded=_attach_assignment_call,
         idle=lambda task, _: skip_if_no_call_planned(task),
     ),
-    WriteKind(
-        action=Close,
-        target=make_item_target("state"),
-        urgency=WritePriority.GATE,
-        late_duplicate=LateWriteHarm.NONE,
-        perform=send_planned_call,
-        settle=resend_planned_call,
-        describe=lambda action, log: f"close {log.format_item(action.item)}",
-        worded=_attach_close_call,
+    replace(
+        define_state_write(
+            Close, _is_still_done, lambda action, log: f"close {log.format_item(action.item)}"
+        ),
         rested=_find_earliest_close_time,
-        idle=lambda task, _: skip_if_no_call_planned(task),
     ),
 )

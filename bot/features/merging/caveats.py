@@ -25,6 +25,7 @@ class CaveatKind(StrEnum):
     CHANGES_REQUESTED = "changes-requested"
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
+    WORK_REMOVED = "work-removed"
     MISSING = "missing"
     MANUAL_STEP = "manual-step"
 

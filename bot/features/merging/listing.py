@@ -12,6 +12,7 @@ from bot.features.merging.remote_repository import (
     find_remote_repository,
     is_any_obstacle_unmet,
 )
+from bot.features.merging.removed_work import add_removal_caveats
 from bot.features.merging.selection import (
     LeftOut,
     MergeSelection,
@@ -116,6 +117,7 @@ async def fetch_merge_listing(
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (*list_unfinished_pulls(pulls, state), *missing)
     dependents = map_dependents([pull for pull in shown if pull not in refused], audience)
+    caveats = await add_removal_caveats(caveats, pulls, state, send)
     return MergeListing(pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted))
 
 

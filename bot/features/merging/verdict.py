@@ -36,6 +36,7 @@ from bot.features.merging.remote_repository import (
     find_remote_repository,
     is_any_obstacle_unmet,
 )
+from bot.features.merging.removed_work import judge_removed_work
 from bot.features.merging.tested import judge_merge_test
 from bot.features.merging.whole_plan import (
     ClearanceTest,
@@ -130,6 +131,8 @@ async def _judge_pull(
         candidate, send
     ):
         return WAIT
+    if hold := judge_removed_work(candidate):
+        return hold
     if verdict := await _judge_pins(candidate, send):
         return verdict
     checks = await fetch_pull_checks(remote_pull, remote)
@@ -146,6 +149,8 @@ async def _judge_in_advance(
     """Judge what can be known of a pull request while its dependencies are unmerged. They wait for this."""
     if remote_pull.mergeable is None:
         return WAIT
+    if hold := judge_removed_work(candidate):
+        return hold
     if do_checks_count_in_advance(candidate.pinned.pull, candidate.audience.state):
         checks = await fetch_pull_checks(remote_pull, remote)
         if hold := find_check_hold(candidate, remote_pull, checks):

@@ -23,6 +23,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
@@ -46,6 +47,7 @@ class MergeWatcher(FeatureWorker):
         context.watch_state(PULL_TESTS.of, changed)
         context.watch_state(LANDINGS.of, changed)
         context.watch_state(MERGE_TESTS.of, changed)
+        context.watch_state(BRANCH_READINGS.of, changed)
         pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)

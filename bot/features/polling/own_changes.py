@@ -22,7 +22,7 @@ def find_repository_of_item_change(call: Call) -> RepoName | None:
     match call.method, path["rest"].split("/"), call.body:
         case (
             ("POST", ["issues"], _)
-            | ("PATCH", ["issues", _], {"state": "closed"})
+            | ("PATCH", ["issues", _], {"state": _})
             | ("PUT", ["pulls", _, "merge"], _)
         ):
             return RepoName(path["owner"], path["name"])

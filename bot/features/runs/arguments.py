@@ -190,6 +190,8 @@ class JointBranchTarget(Struct, frozen=True, kw_only=True):
     """The plan's title, or empty if this repository's readers may not know of the plan."""
     pull_request: int | None = None
     """The number of the shared pull request that is open as far as the bot has read, if there is one."""
+    removed_commits: tuple[str, ...] = ()
+    """The commits that name an issue whose work was taken out, even if no message says so."""
 
 
 class EarlierPush(Struct, frozen=True, kw_only=True):
@@ -256,6 +258,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts the fields ``passed`` and ``failed_command``. An older bot refuses them."""
     takes_pushes: bool = False
     """Whether the bot accepts ``Beat.pushing``. An older bot refuses it."""
+    is_redone: bool = False
+    """Whether earlier work on the issue was taken out of a pull request, which may still describe that work."""
     earlier_push: EarlierPush | None = None
 
 

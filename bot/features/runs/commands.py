@@ -29,6 +29,7 @@ from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, is_claimed_by_runner
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import find_first_member
+from bot.state.feature_tables.repairs import find_issue_for_repair
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
@@ -66,7 +67,7 @@ COMMAND_SPEC = CommandSpec(
 def _resolve_issue_to_stop(item: IssueId, state: State) -> IssueId:
     """Return the issue of ``item`` if that is a runner's pull request, and otherwise ``item`` itself."""
     if first_member := find_first_member(item, state):
-        return first_member
+        return find_issue_for_repair(item, state) or first_member
     agent_runs = AGENT_RUNS.of(state)
     issues = (issue for issue in list_issues_closed_by(item, state) if issue.repo == item.repo)
     return next(

@@ -14,7 +14,6 @@ from bot.features.runs import (
     texts,
 )
 from bot.features.runs.push_watcher import PushWatcher
-from bot.features.runs.removals import facts as removal_facts
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
@@ -23,7 +22,6 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
-from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 AGENT_RUNS_FEATURE = Feature(
@@ -35,7 +33,6 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.FOLDS,
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
-        *removal_facts.FOLDS,
         requests.FOLD,
     ),
     tables=(
@@ -50,7 +47,6 @@ AGENT_RUNS_FEATURE = Feature(
         MERGE_TEST_OFFERS,
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
-        REMOVED_WORK,
     ),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=(
@@ -60,7 +56,6 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
-        *removal_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,

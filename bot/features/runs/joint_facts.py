@@ -6,6 +6,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -97,7 +98,12 @@ def _fold_member_left(branch: State, fact: MemberLeft, index: Index, now: Instan
 
 def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: Instant) -> None:
     deliveries = (*RUNNER_DELIVERIES.of(branch).get(fact.item, ()), fact.delivery)
-    RUNNER_DELIVERIES.put(branch, fact.item, deliveries[-MAX_ATTEMPTS_KEPT:], index)
+    kept = deliveries[-MAX_ATTEMPTS_KEPT:]
+    if all(delivery.is_repair for delivery in kept):  # The work itself is never forgotten.
+        kept = (deliveries[0], *kept[1:])
+    RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
+    if fact.delivery.pull in BRANCH_READINGS.of(branch):
+        BRANCH_READINGS.put(branch, fact.delivery.pull, BranchReading(), index)
 
 
 FOLDS = (

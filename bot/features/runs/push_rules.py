@@ -37,7 +37,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import CLAIMS, find_closing_pull
 from bot.state.feature_tables.deliveries import Delivery
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_run_members
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.feature_tables.repairs import get_repair_state
@@ -57,6 +57,13 @@ def find_pull_for_pending_push(issue: IssueId, state: State) -> IssueId | None:
     if push.repaired_pull:
         return push.repaired_pull
     pull = find_closing_pull(issue, state)
+    if pull is None and push.member:
+        # The plan's pull request may have been merged before its description named the issue.
+        pulls = (member.pull for member in list_run_members(push.member.plan, state).values())
+        in_repo = (other for other in pulls if other and other.repo == issue.repo)
+        return max(
+            (other for other in in_repo if has_state(other, ItemState.MERGED, state)), default=None
+        )
     return pull.id if pull and pull.id.repo == issue.repo else None
 
 

@@ -12,6 +12,7 @@ from bot.features.runs.push_rules import find_pull_for_pending_push, is_push_aba
 from bot.github.files.comparison import build_containment_call, read_containment
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.model import State
@@ -86,7 +87,8 @@ class PushWatcher(FeatureWorker):
         has_commit = push.delivery is not None and await self._contains_commit(
             pull, fetched.head.sha, push.delivery.commit
         )
-        if push.repaired_pull and not has_commit:
+        is_described = pull in find_closing_items(issue, self._context.state)
+        if not has_commit and (push.repaired_pull or not is_described):
             return None
         # The name of any other branch has words of the issue's title, which must stay erasable.
         joint_branch = branch if push.member else ""

@@ -48,7 +48,7 @@ _PULLS_WRITE: Need = (("pull_requests", "write"),)
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """``{name}`` in a path stands for one segment, ``{path}`` for all that follows.
+    """``{name}`` in a path stands for one segment, ``{path}`` and ``{basehead}`` for all that follows.
 
     ``creates``: counts as content for the secondary limits, as does removing a relation. ``act``: what a person needs
     the right for. ``takes``: the names of the query of a GET, or else of the body.
@@ -258,7 +258,7 @@ ROUTES = (
 
 def _pattern(path: str) -> re.Pattern[str]:
     numbers = re.sub(r"\{(\w+_(?:number|id))\}", r"(?P<\1>[0-9]{1,18})", path)
-    with_path = numbers.replace("{path}", "(?P<path>.*)")
+    with_path = re.sub(r"\{(path|basehead)\}", r"(?P<\1>.*)", numbers)
     return re.compile(re.sub(r"\{(\w+)\}", r"(?P<\1>[^/]+)", with_path))
 
 

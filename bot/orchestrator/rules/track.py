@@ -141,10 +141,10 @@ def _record_late_state_change(inbound: Inbound, state: State) -> Iterator[Fact]:
 
 
 def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
-    """Return whether ``inbound`` only echoes a write by ecos. Opening or closing an issue is not an echo."""
+    """Return whether ``inbound`` only echoes a write by ecos. Opening, closing and reopening are no echoes."""
     if source is None or source.sender.id != situation.own_user:
         return False
-    real_changes = (ItemChange.OPENED, ItemChange.CLOSED)
+    real_changes = (ItemChange.OPENED, *_CLOSE_OR_REOPEN)
     return not (
         isinstance(inbound, ItemWritten) and (inbound.change in real_changes or inbound.relayed)
     )

@@ -97,6 +97,8 @@ class Workspace:
         """
         self.issue_to_revert: int | None = None
         """The dropped issue whose work :meth:`prepare` takes out of the files."""
+        self.removed_commits: tuple[str, ...] = ()
+        """The commits on the plan's branch whose work the bot has found to be taken out."""
         self.shared_objects_folder = self._clone.path / "objects"
         """The clone's folder of git objects, which the working tree borrows."""
         self.set_aside_location = ""
@@ -358,7 +360,9 @@ class Workspace:
                 git, await rebasing.rebase_work(tree, record, tip, base, self.base)
             )
         tree.write_remote_refs(refs, self.base, self.branch)
-        self.joined_issues = await find_joined_issues(self._clone.git, self._record)
+        self.joined_issues = await find_joined_issues(
+            self._clone.git, self._record, self.removed_commits
+        )
 
     async def place_siblings(self, copies: Sequence[Copy], stand_ins: Sequence[Copy] = ()) -> None:
         """Put exactly these ``copies`` beside the workspace, and undo what agents have changed in them.
@@ -612,7 +616,9 @@ class Workspace:
         self._save_record(busy=True)
         (await self._open_tree(git)).move_branch_to(commit)
         self._save_record(busy=record.busy)
-        self.joined_issues = await find_joined_issues(self._clone.git, self._record)
+        self.joined_issues = await find_joined_issues(
+            self._clone.git, self._record, self.removed_commits
+        )
         return True
 
     async def build_commit(self, changes: CheckedChanges, message: str) -> str:

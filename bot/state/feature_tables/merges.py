@@ -58,6 +58,8 @@ class MergeCause(StrEnum):
     TEST_FAULT = "test-fault"
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
+    BRANCH_UNREAD = "branch-unread"
+    WORK_REMOVED = "work-removed"
     GITHUB_REFUSED = "github-refused"
     DEPENDENT_PENDING = "dependent-pending"
     DEPENDENT_STOPPED = "dependent-stopped"

@@ -18,6 +18,7 @@ from bot.state.feature_tables.claims import (
     find_closing_items,
     list_issues_closed_by,
 )
+from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     list_pull_members,
@@ -80,6 +81,8 @@ class Request:
     """No commit up to this time answers the request. It is GitHub's time of the review, or the start of its repair."""
     wish: RepairInstruction | None = None
     by_agent: bool = False
+    issue: IssueId | None = None
+    """The issue of a joint pull request that the request names, or was written on."""
 
     @property
     def flaw(self) -> RepairReason:
@@ -230,6 +233,23 @@ def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
     ]
 
 
+def list_requests_of_other_issues(pull: IssueId, issue: IssueId, state: State) -> list[Request]:
+    """List the open requests that a repair for ``issue`` leaves to the repairs of the other issues of ``pull``."""
+    others = set(_list_repairable_issues(pull, state)) - {issue}
+    return [
+        request for request in list_open_repair_requests(pull, state) if request.issue in others
+    ]
+
+
+def _list_repairable_issues(pull: IssueId, state: State) -> list[IssueId]:
+    return [
+        item
+        for item in list_issues_closed_by(pull, state)
+        if (issue := state.items.get(item)) and issue.kind is ItemKind.ISSUE
+        if issue.state is ItemState.OPEN and pull in find_closing_items(item, state)
+    ]
+
+
 def list_flaw_names(pull: IssueId, state: State) -> list[str]:
     """List the distinct kinds of problem for which ``pull`` needs repair, as values of ``RepairReason``."""
     return [*dict.fromkeys(cause.flaw.value for cause in list_repair_causes(pull, state))]
@@ -246,30 +266,30 @@ def has_unrepaired_cause(pull: IssueId, state: State) -> bool:
 def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
     """Return the one issue whose claim covers a repair of ``pull``, even if it closes several, or None if
     there is none.
+
+    Issues for which changes were requested come first, in that order. One that waits for an answer lets
+    the others of them go ahead.
     """
+    named = [request.issue for request in list_open_repair_requests(pull, state) if request.issue]
+    named.sort(key=lambda issue: find_open_question(issue, state) is not None)
     maker = get_repair_state(pull, state).maker
     claims = CLAIMS.of(state)
 
-    def compute_sort_key(item: IssueId) -> tuple[bool, int, bool, bool, IssueId]:
+    def compute_sort_key(item: IssueId) -> tuple[bool, int, int, bool, bool, IssueId]:
         claim = claims.get(item)
         member = JOINT_RUN_MEMBERS.of(state).get(item)
         is_repairing = claim is not None and claim.is_repairing and claim.pull == pull
         join_token = member.token if member and member.pull == pull else maxsize
         return (
             not is_repairing,
+            named.index(item) if item in named else maxsize,
             join_token,
             not claim or claim.holder.agent != maker,
             not claim,
             item,
         )
 
-    issues = (
-        item
-        for item in list_issues_closed_by(pull, state)
-        if (issue := state.items.get(item)) and issue.kind is ItemKind.ISSUE
-        if issue.state is ItemState.OPEN and pull in find_closing_items(item, state)
-    )
-    return min(issues, key=compute_sort_key, default=None)
+    return min(_list_repairable_issues(pull, state), key=compute_sort_key, default=None)
 
 
 def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:

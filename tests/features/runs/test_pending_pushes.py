@@ -63,3 +63,20 @@ def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the
 
     assert len(RUNNER_DELIVERIES.of(harness.state)[harness.id(harness.issue)]) == 1 + has_arrived
     assert bool(list_flaw_names(pull, harness.state)) == (broke_off or not has_arrived)
+
+
+@pytest.mark.parametrize("has_arrived", [True, False])
+def test_merge_before_the_description_names_an_issue_closes_it_only_with_its_commit(has_arrived):
+    harness = JointHarness()
+    pull = harness.id(harness.join(harness.job()))
+    second = harness.add(API)
+    harness.settle()
+    job = harness.job()
+    harness.act(acts.Push("anna", WAZAA, pull.number, {"second.py": "pass"}))
+    announce_and_fail(
+        harness, job, harness.world.store.issues[pull].branch.head if has_arrived else "a" * 40
+    )
+
+    harness.finish(acts.MergePull, API)
+
+    assert harness.is_open(second) != has_arrived

@@ -211,7 +211,7 @@ def test_repair_command_adds_a_commit_and_retests_dependent_issues(polls):
     repair = crew.job()
     assert (repair.needs_repair, bool(repair.joint)) == (("repair-requested",), True)
     context = crew.call("terminal", tools.Context(repair.item))
-    assert [entry["item"] for entry in context["joined_issues"]] == [f"gerivdb/{second}"]
+    assert [entry["item"] for entry in context["joined_issues"]] == [f"gerivdb/{crew.issue}"]
     assert [review["text"] for review in context["reviews"]] == ["round half to even"]
     crew.join(repair)
     crew.settle()

@@ -12,8 +12,10 @@ from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_remark_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.features.claims.hold_facts import StopLifted
+from bot.features.claims.messages import PlanStillStopped
 from bot.features.claims.repairs.counting import build_count_facts, reset_count_for_request
-from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.claims.repairs.facts import RepairNoted, TurnsRecounted
 from bot.features.claims.repairs.hold_lifting import (
     BUDGET_EXHAUSTED_NEEDS,
     lift_holds_for_repair_request,
@@ -48,6 +50,7 @@ from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
+from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
@@ -56,10 +59,14 @@ from bot.state.feature_tables.repairs import (
     get_repair_state,
     is_agent_pull,
 )
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission
+from bot.work.graph import find_reachable
+from bot.work.status import build_work_for_readers
+from bot.work.stops import find_stopped_plan, has_own_stop
 
 TEXTS = MessageTemplates(__file__)
 MAX_WISHES_PER_PULL = 20
@@ -159,17 +166,28 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         return CommandAnswer(RepairRefused(item))
     by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     wish = _find_wish(command, pull, speaker, situation)
-    request = Request(f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent)
+    named_issue = item if find_joined_pull(item, state) == pull else None
+    request = Request(
+        f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent, issue=named_issue
+    )
     repair = get_repair_state(pull, state)
-    other_requests = [
-        earlier for earlier in repair.requests if earlier.flaw is not RepairReason.ASKED
-    ]
     with_wishes = [earlier for earlier in repair.requests if earlier.wish][-MAX_WISHES_PER_PULL:]
-    repair = replace(repair, requests=(*other_requests, *with_wishes, request))
+    kept_requests = (
+        earlier
+        for earlier in repair.requests
+        if earlier.flaw is not RepairReason.ASKED
+        or (earlier in with_wishes if earlier.wish else earlier.issue != named_issue)
+    )
+    repair = replace(repair, requests=(*kept_requests, request))
     if by_agent:
         return CommandAnswer(None, (RepairNoted(pull, repair),))
     count_facts = build_count_facts(reset_count_for_request(repair), pull, state)
     issue = find_issue_for_repair(pull, state)
+    if named_issue and named_issue != issue:
+        count_facts += (TurnsRecounted(named_issue, 0),)
+        if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
+            count_facts += (StopLifted(issue),)
+        issue = named_issue
     if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
         return CommandAnswer(None, count_facts)
     if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
@@ -177,7 +195,11 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     lift_facts = lift_holds_for_repair_request(
         issue, speaker.provenance.login, state, situation.now
     )
-    return CommandAnswer(None, (*count_facts, *lift_facts))
+    work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
+    is_stopped = find_stopped_plan(issue, work) is not None
+    return CommandAnswer(
+        PlanStillStopped(issue) if is_stopped else None, (*count_facts, *lift_facts)
+    )
 
 
 def _find_wish(
@@ -232,6 +254,10 @@ def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> It
         return
     for pull in _list_candidate_pulls(item, state):
         yield from list_repair_read_keys(pull, state)
+        if issue := find_issue_for_repair(pull, state):
+            work = build_work_for_readers(state, None)
+            for part in (item, issue):
+                yield from map(make_item_key, find_reachable(part, work.find_containing_items))
 
 
 def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:

@@ -46,6 +46,8 @@ class ReviewRow(TypedDict):
     origin: str
     at: str
     text: str | None
+    issue: NotRequired[str]
+    """The issue of a joint pull request that the request for changes is about."""
     verdict: NotRequired[str]
     path: NotRequired[str]
     path_origin: NotRequired[str]

@@ -33,6 +33,7 @@ from bot.state.feature_tables.repairs import (
     is_open_same_repo_pull,
     list_repair_causes,
     list_repairable_failures,
+    list_requests_of_other_issues,
 )
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
@@ -96,7 +97,11 @@ def begin_repair(
     count = count_failed_repairs(pull, state)
     claim = CLAIMS.of(state).get(item)
     repair = count_new_repair(count.repair, pull, state)
-    handed_causes = tuple(cause.key for cause in list_repair_causes(pull, state))
+    postponed = list_requests_of_other_issues(pull, item, state)
+    postponed_keys = {request.key for request in postponed}
+    handed_causes = tuple(
+        cause.key for cause in list_repair_causes(pull, state) if cause.key not in postponed_keys
+    )
     repair = replace(
         repair,
         maker=repair.maker if call.by == TERMINAL_HOLDER else call.by.agent,
@@ -104,7 +109,8 @@ def begin_repair(
             _pin_request_to_current_head(request, pull, state, now)
             for request in repair.requests
             if request.key in handed_causes
-        ),
+        )
+        + tuple(postponed),
         handed=handed_causes,
     )
     ended = (ClaimEnded(item, End.REMOVED),) if claim and not claim.holder.is_same(call.by) else ()

@@ -24,7 +24,7 @@ from bot.features.claims.rules import (
     find_status_refusal,
     list_reasons_not_ready,
 )
-from bot.features.claims.texts import render_work_refusal
+from bot.features.claims.texts import render_plan_stop, render_work_refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.answering import answer_question
 from bot.features.claims.tools.backlog import (
@@ -75,6 +75,7 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.ranking import ItemFilter
 from bot.work.reasons import Status
+from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
 
 MAX_CLAIMS_PER_AGENT = 20
@@ -261,6 +262,9 @@ class ClaimTools:
             outcome["message"] += (
                 f" It was given back {len(release_times)} times, and now waits for a person."
             )
+        work = caller.build_work_model()
+        if outcome["ok"] and find_stopped_plan(call.item, work):
+            outcome["message"] += f" {render_plan_stop(call.item, work, caller.format_item_name)}"
         return outcome
 
     async def finish_issue(self, caller: Caller, params: tools.Done) -> Outcome:

@@ -52,6 +52,8 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     joint_pulls = _list_joint_pulls(issue, state)
     run = AGENT_RUNS.of(state).get(issue)
     own_pulls = {*find_closing_items(issue, state), *filter(None, [run and run.pull])}
+    if removed := REMOVED_WORK.of(state).get(issue):
+        own_pulls.add(removed.pull)
     for pull in sorted(own_pulls | joint_pulls):
         shown = await fetch_pull(pull, state, send)
         if shown is None:

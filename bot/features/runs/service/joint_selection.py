@@ -1,11 +1,14 @@
 """Supplies what joint runs add to a dry run, and to the description of a runner's job."""
 
+from msgspec import structs
+
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import build_joint_branch_name
 from bot.features.runs.joint_facts import TogetherChosen
 from bot.features.runs.joint_rules import find_open_pull
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -26,10 +29,17 @@ def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.J
     pull = find_open_pull(plan, issue.repo, caller.state)
     number = pull.number if pull else None
     branch = build_joint_branch_name(plan)
+    removals = (
+        row for row in REMOVED_WORK.of(caller.state).values() if row.pull.repo == issue.repo
+    )
+    removed_commits = tuple(sorted(commit for row in removals for commit in row.commits))
+    target = types.JointBranchTarget(
+        branch=branch, pull_request=number, removed_commits=removed_commits
+    )
     plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:
-        return types.JointBranchTarget(branch=branch, pull_request=number)
+        return target
     title = caller.get_stored_text(plan_snapshot.title) or ""
     name = str(caller.format_item_name(plan))
-    return types.JointBranchTarget(branch=branch, plan=name, title=title, pull_request=number)
+    return structs.replace(target, plan=name, title=title)

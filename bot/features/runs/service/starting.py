@@ -67,6 +67,7 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -665,6 +666,7 @@ def _add_attempt_to_job(
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,
+        is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),
         attempt=attempt.number,
         turn=run.total.turns + 1 if booking.turn else 0,

@@ -1,0 +1,49 @@
+"""Defines the write that closes or reopens an issue, which several features' actions share."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import TypeVar
+
+from bot.github.port import Call
+from bot.github.writes.single_call import (
+    build_close_issue_call,
+    resend_planned_call,
+    send_planned_call,
+    skip_if_no_call_planned,
+)
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import (
+    LateWriteHarm,
+    WriteKind,
+    WritePriority,
+    make_item_target,
+)
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogFormatter
+from bot.record.action import Action
+
+ActionType = TypeVar("ActionType", bound=Action)
+
+
+def define_state_write(
+    action_type: type[ActionType],
+    is_due: Callable[[ActionType, Audience], bool],
+    describe: Callable[[ActionType, LogFormatter], str],
+    build_call: Callable[[WriteTask], Call] = build_close_issue_call,
+) -> WriteKind[ActionType]:
+    """Return the kind of write that sets an issue's state, by default to completed, if that ``is_due`` still."""
+
+    def attach_call(task: WriteTask, action: ActionType, audience: Audience) -> WriteTask:
+        return replace(task, plan=build_call(task)) if is_due(action, audience) else task
+
+    return WriteKind(
+        action=action_type,
+        target=make_item_target("state"),
+        urgency=WritePriority.GATE,
+        late_duplicate=LateWriteHarm.NONE,
+        perform=send_planned_call,
+        settle=resend_planned_call,
+        describe=describe,
+        worded=attach_call,
+        idle=lambda task, _: skip_if_no_call_planned(task),
+    )

@@ -1,0 +1,279 @@
+"""Asks GitHub which issues' work a pull request's branch still has. Its coroutines raise Outage.
+
+Messages say what was meant, and files what was done. A commit that is in effect by the messages has lost its
+work only if nothing of it is left. One that is reverted or gone has kept it if most of its lines are there.
+"""
+
+from collections.abc import Iterable, Sequence
+
+from bot.errors import Outage
+from bot.frozen import dataclass
+from bot.github.files.changed_lines import (
+    Change,
+    collect_paths,
+    count_changed_lines,
+    invert_change,
+    is_rewritten_by,
+    measure_share,
+)
+from bot.github.files.comparison import (
+    MAX_COMPARISON_FILES,
+    CommitComparison,
+    CommitId,
+    ComparedCommit,
+    build_comparison_call,
+    build_pull_commit_range_call,
+    read_comparison,
+)
+from bot.github.objects import GitHubShape
+from bot.github.pulls import Send
+from bot.github.reader import parse_answer, require_answer
+from bot.state.feature_tables.branch_readings import (
+    BranchReading,
+    DeliveredWork,
+    get_branch_reading,
+    list_delivered_work,
+)
+from bot.state.model import State
+from bot.text.issue_commits import DROP_TRAILER, ISSUE_TRAILER, BranchCommit, find_issue_commits
+from bot.vocabulary import InstallationId, IssueId, RepoName
+
+MIN_KEPT_SHARE = 0.5
+"""The share of its lines with which a commit's work counts as there, although the commit is reverted or gone."""
+
+
+@dataclass(frozen=True, slots=True)
+class LostWork:
+    issue: IssueId
+    commits: tuple[str, ...]
+    """The commits of the branch that still name the issue."""
+
+
+@dataclass(frozen=True, slots=True)
+class BranchWork:
+    """What a branch has of the work that runners have pushed to it. Work that GitHub says nothing new of is in
+    neither ``kept`` nor ``lost``.
+    """
+
+    reading: BranchReading
+    delivered: tuple[DeliveredWork, ...]
+    kept: tuple[IssueId, ...] = ()
+    lost: tuple[LostWork, ...] = ()
+
+
+class _Head(CommitId):
+    ref: str
+
+
+class _Pull(GitHubShape):
+    base: CommitId
+    head: _Head
+    merged_at: str | None = None
+
+
+async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWork:
+    """Fetch which of the work that was delivered to ``pull`` its branch has now."""
+    repository = state.repositories.get(pull.repo)
+    if repository is None or repository.installation is None:
+        raise Outage("the pull request's repository is out of reach")
+    name = repository.snapshot.name
+    call = build_pull_commit_range_call(repository.installation, name, pull.number)
+    shown = parse_answer(await send(call), _Pull, "a pull request")
+    reading = BranchReading(shown.head.sha, is_final=shown.merged_at is not None)
+    delivered = list_delivered_work(pull, state)
+    history = _History(send, repository.installation, name, shown.base.sha)
+    is_read = get_branch_reading(pull, state).head == reading.head
+    whole = None if is_read else await history.compare(shown.base.sha, reading.head)
+    if whole is None:
+        return BranchWork(reading, delivered)
+    branch = _Branch(history, whole, reading.head, delivered)
+    verdicts = {work.issue: await branch.has_work(work) for work in delivered}
+    kept = tuple(issue for issue in verdicts if verdicts[issue])
+    lost = tuple(
+        LostWork(issue, branch.list_named_commits(issue))
+        for issue in verdicts
+        if verdicts[issue] is False
+    )
+    if lost and not reading.is_final:
+        # For a moment after a push, GitHub still shows the pull request with its earlier head.
+        newer = await history.compare(reading.head, shown.head.ref)
+        if newer and newer.total_commits:
+            raise Outage("GitHub does not show the pull request's newest commit yet")
+    return BranchWork(reading, delivered, kept, lost)
+
+
+class _History:
+    """Fetches the commits that ``base`` lacks, also those that a force-push has left behind, and each only once."""
+
+    def __init__(self, send: Send, installation: InstallationId, repo: RepoName, base: str) -> None:
+        self._send = send
+        self._installation = installation
+        self._repo = repo
+        self._base = base
+        self._comparisons: dict[tuple[str, str], CommitComparison | None] = {}
+        self._commits: dict[str, ComparedCommit] = {}
+
+    async def compare(self, old: str, new: str) -> CommitComparison | None:
+        """Fetch what ``new`` has changed since it parted from ``old``, or ``None`` if GitHub will not show it."""
+        if (old, new) not in self._comparisons:
+            call = build_comparison_call(self._installation, self._repo, old, new)
+            answer = require_answer(await self._send(call), "a diff")
+            comparison = read_comparison(answer) if answer.status == 200 else None
+            self._comparisons[old, new] = comparison
+            if comparison:
+                self._commits.update((commit.sha, commit) for commit in comparison.commits)
+        return self._comparisons[old, new]
+
+    async def fetch_commit(self, sha: str) -> ComparedCommit | None:
+        if sha not in self._commits:
+            await self.compare(self._base, sha)
+        return self._commits.get(sha)
+
+    async def fetch_difference(self, old: str, new: str) -> Change:
+        comparison = await self.compare(old, new)
+        return count_changed_lines(comparison.files if comparison else ())
+
+    async def fetch_change(self, sha: str) -> Change:
+        """Fetch what a commit changes. What a merge only takes from the base is left out."""
+        commit = await self.fetch_commit(sha)
+        if commit is None or not commit.parents:
+            return Change()
+        change = await self.fetch_difference(commit.parents[0].sha, sha)
+        for parent in commit.parents[1:]:
+            change &= await self.fetch_difference(parent.sha, sha)
+        return change
+
+    async def sum_changes(self, commits: Iterable[str]) -> Change:
+        return sum([await self.fetch_change(sha) for sha in commits], Change())
+
+
+class _Branch:
+    """Judges the work of each issue on a branch, whose commits and changes are in ``whole``."""
+
+    def __init__(
+        self,
+        history: _History,
+        whole: CommitComparison,
+        head: str,
+        delivered: Sequence[DeliveredWork],
+    ) -> None:
+        self._history = history
+        self._whole = whole
+        self._whole_change = count_changed_lines(whole.files)
+        self._head = head
+        self._issue_by_commit = {
+            sha: work.issue for work in delivered for sha in (work.commit, *work.repairs)
+        }
+        self._commits = {commit.sha: self._name_issue(commit) for commit in whole.commits}
+        self._in_effect = find_issue_commits([*self._commits.values()])
+
+    def _name_issue(self, commit: ComparedCommit) -> BranchCommit:
+        """Return ``commit`` with its issue's trailer, which a runner writes only on a plan's branch."""
+        issue = self._issue_by_commit.get(commit.sha)
+        trailer = f"\n\n{ISSUE_TRAILER}: {issue.number}" if issue else ""
+        return BranchCommit(commit.sha, commit.commit.message + trailer)
+
+    def list_named_commits(self, issue: IssueId) -> tuple[str, ...]:
+        return tuple(
+            sha for sha, commit in self._commits.items() if issue.number in commit.list_issues()
+        )
+
+    async def has_work(self, work: DeliveredWork) -> bool | None:
+        """Return whether the branch has ``work``, or ``None`` if GitHub does not show what that was."""
+        stands = work.commit in self._in_effect.get(work.issue.number, ())
+        if stands and not work.repairs and self._has_only_commits_of_runners():
+            return True
+        original = await self._history.fetch_commit(work.commit)
+        change = await self._history.fetch_change(work.commit)
+        if original is None or not change:
+            return None
+        standing = work.commit if stands else self._find_successor(work, original)
+        if not standing and self._was_dropped_by_agent(work.issue):
+            return False  # What is left of it is what the other issues need.
+        if len(self._whole.files) >= MAX_COMPARISON_FILES:
+            if standing or work.commit in self._commits:
+                return standing is not None
+            return None
+        if standing and await self._has_trace(work, standing):
+            return True
+        if await self._has_most_lines(work, change):
+            return True
+        # The base may have got the same change, which the pull request then no longer shows.
+        since_then = await self._history.fetch_difference(original.parents[0].sha, self._head)
+        from_base = change & (since_then - self._whole_change)
+        return (
+            sum(from_base[line] for line in from_base if line.text)
+            > change.total() * MIN_KEPT_SHARE
+        )
+
+    def _was_dropped_by_agent(self, issue: IssueId) -> bool:
+        of_agents = self._commits.keys() & self._issue_by_commit.keys()
+        return any(
+            issue.number in self._commits[sha].list_issues(DROP_TRAILER) for sha in of_agents
+        )
+
+    def _has_only_commits_of_runners(self) -> bool:
+        return self._commits.keys() <= self._issue_by_commit.keys()
+
+    def _find_successor(self, work: DeliveredWork, original: ComparedCommit) -> str | None:
+        """Find the commit that a rebase, an amend or a cherry-pick has made of ``original``."""
+        subject = self._name_issue(original).subject
+        for commit in reversed(self._commits.values()):
+            if commit.sha in self._issue_by_commit:
+                continue
+            # The subject of a repair ends with that of the work.
+            is_repair = commit.subject != subject and commit.subject.endswith(subject)
+            if commit.sha in self._in_effect.get(work.issue.number, ()) and not is_repair:
+                return commit.sha
+            if commit.subject == subject and not commit.list_issues():
+                return commit.sha
+        return None
+
+    def _list_commits_of_others(self, work: DeliveredWork) -> list[str]:
+        return [sha for sha, issue in self._issue_by_commit.items() if issue != work.issue]
+
+    async def _subtract_others(self, work: DeliveredWork) -> Change:
+        """Return the branch's change without the lines that its other issues account for."""
+        present = (
+            sha
+            for sha in self._list_commits_of_others(work)
+            if self._issue_by_commit[sha].number in self._in_effect
+        )
+        return self._whole_change - await self._history.sum_changes(present)
+
+    async def _has_trace(self, work: DeliveredWork, sha: str) -> bool:
+        """Return whether anything is left of the commit ``sha``, or later work has taken its place."""
+        history = self._history
+        change = await history.fetch_change(sha)
+        if sha != work.commit:  # A squash may have given it the work of others.
+            change -= await history.sum_changes(self._list_commits_of_others(work))
+        unexplained = await self._subtract_others(work)
+        if change & unexplained:
+            return True
+        order = [*self._commits]
+        of_others = {
+            commit
+            for issue, commits in self._in_effect.items()
+            if issue != work.issue.number
+            for commit in commits
+        }
+        for later in order[order.index(sha) + 1 :]:
+            later_change = await history.fetch_change(later)
+            if later in of_others:
+                if change and change <= invert_change(later_change):
+                    return True
+            elif is_rewritten_by(change, later_change):
+                change += later_change
+        return bool(change & unexplained)
+
+    async def _has_most_lines(self, work: DeliveredWork, change: Change) -> bool:
+        """Return whether the branch has most of the lines of ``change`` that no runner's commit has replaced."""
+        of_others = await self._history.sum_changes(self._list_commits_of_others(work))
+        repairs = await self._history.sum_changes(work.repairs)
+        expected = change - invert_change(of_others + repairs)
+        if not expected:
+            replacements = (of_others + repairs) & self._whole_change
+            is_replaced = not collect_paths(change).isdisjoint(collect_paths(replacements))
+            return is_replaced and work.commit not in self._commits
+        unexplained = await self._subtract_others(work)
+        return measure_share(expected, unexplained, collect_paths(of_others)) >= MIN_KEPT_SHARE

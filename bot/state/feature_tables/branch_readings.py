@@ -1,0 +1,68 @@
+"""The table of how far ecos has checked that runners' pull requests still have their issues' work.
+
+``features/runs`` writes the table.
+"""
+
+from collections import defaultdict
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import IssueId
+
+
+@dataclass(frozen=True, slots=True)
+class BranchReading:
+    head: str = ""
+    """The commit at which the branch was read. It is empty if a runner has reported a push since."""
+    is_final: bool = False
+    """Whether the pull request was merged at that commit."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeliveredWork:
+    """The commits that runners have pushed to one pull request for ``issue``."""
+
+    issue: IssueId
+    commit: str
+    """The commit that did the issue. If it was done again, this is the newest such commit."""
+    repairs: tuple[str, ...] = ()
+
+
+BRANCH_READINGS = FeatureTable("branch-readings", IssueId, BranchReading)
+
+
+def get_branch_reading(pull: IssueId, state: State) -> BranchReading:
+    return BRANCH_READINGS.of(state).get(pull) or BranchReading()
+
+
+def map_delivered_work(state: State) -> dict[IssueId, list[DeliveredWork]]:
+    """Map each pull request to the work that it should have, or is known to have lost."""
+    work_by_pull = defaultdict[IssueId, list[DeliveredWork]](list)
+    for issue, deliveries in sorted(RUNNER_DELIVERIES.of(state).items()):
+        commits_by_pull: dict[IssueId, list[str]] = {}
+        for delivery in deliveries:
+            if not delivery.is_repair:
+                commits_by_pull[delivery.pull] = [delivery.commit]
+            elif delivery.commit not in commits_by_pull.get(delivery.pull, [delivery.commit]):
+                commits_by_pull[delivery.pull].append(delivery.commit)
+        for pull, (commit, *repairs) in commits_by_pull.items():
+            if pull == deliveries[-1].pull or is_work_removed(issue, pull, state):
+                work_by_pull[pull].append(DeliveredWork(issue, commit, tuple(repairs)))
+    return dict(work_by_pull)
+
+
+def list_delivered_work(pull: IssueId, state: State) -> tuple[DeliveredWork, ...]:
+    return tuple(map_delivered_work(state).get(pull, ()))
+
+
+def is_head_unread(pull: IssueId, head: str, state: State) -> bool:
+    """Return whether ecos has yet to check which of its issues' work ``pull`` has at the commit ``head``."""
+    return get_branch_reading(pull, state).head != head and pull in map_delivered_work(state)
+
+
+def is_merge_unread(pull: IssueId, state: State) -> bool:
+    """Return whether ecos has yet to check which of its issues' work the merged ``pull`` has brought."""
+    return not get_branch_reading(pull, state).is_final and pull in map_delivered_work(state)

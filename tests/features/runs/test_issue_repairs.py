@@ -1,0 +1,65 @@
+"""A request for changes on one issue of a joint pull request is that issue's repair."""
+
+from bot.features.claims.tools import arguments as tools
+from bot.record.clients import AgentAttemptEnding
+from tests.features.runs.joint_harness import JointHarness, get_short_item_name
+
+
+def join_three():
+    harness = JointHarness(parts=3)
+    for _ in harness.issues:
+        pull = harness.join(harness.job())
+        harness.settle()
+    return harness, pull
+
+
+def test_each_issue_gets_its_own_repair_in_the_order_of_the_requests():
+    harness, _ = join_three()
+    first, second, third = harness.issues
+    harness.says("anna", third, "/ecos repair round it")
+    harness.says("anna", first, "/ecos repair")
+    harness.type("repair", f"gerivdb/{second}", "sort it")
+
+    for issue, words in ((third, ["round it"]), (first, []), (second, ["sort it"])):
+        job = harness.job()
+        assert get_short_item_name(job) == issue
+        assert harness.next(slot=2).job is None
+        reviews = harness.call("terminal", tools.Context(issue)).get("reviews", [])
+        assert [row["text"] for row in reviews if row["issue"] == job.item] == words
+        assert len(reviews) == len(words)
+        harness.join(job)
+        harness.settle()
+    assert harness.next().job is None
+
+
+def test_stop_of_the_pull_request_stops_the_repair_of_any_issue_until_the_next_request():
+    harness, pull = join_three()
+    harness.says("anna", harness.issues[1], "/ecos repair sort it")
+    job = harness.job()
+    harness.says("anna", pull, "/ecos stop")
+    assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
+    harness.end(job, AgentAttemptEnding.STOPPED)
+    assert harness.next().job is None
+
+    harness.says("anna", harness.issues[2], "/ecos repair round it")
+    assert harness.job().item == job.item
+
+
+def test_repair_and_release_in_a_stopped_plan_point_to_that_plan():
+    harness = JointHarness(parts=2)
+    harness.join(harness.job())
+    harness.says("anna", harness.plan, "/ecos stop")
+    advice = f"ecos release 'gerivdb/{harness.plan}'"
+    waiting = harness.issues[1]
+
+    harness.says("anna", harness.issue, "/ecos repair sort it")
+    assert advice in harness.list_reply_texts(harness.issue)[-1]
+    assert advice in harness.call("terminal", tools.Release(waiting))["message"]
+    harness.says("anna", waiting, "/ecos stop")
+    assert advice in harness.call("terminal", tools.Release(waiting))["message"]
+    harness.says("anna", waiting, "/ecos stop")
+    harness.says("anna", waiting, "/ecos release")
+    assert advice in harness.list_reply_texts(waiting)[-1]
+
+    harness.says("anna", harness.plan, "/ecos release")
+    assert harness.job().needs_repair == ("repair-requested",)

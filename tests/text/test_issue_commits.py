@@ -1,0 +1,37 @@
+"""The messages of a branch's commits say which issues have work on it."""
+
+import pytest
+
+from bot.text.issue_commits import BranchCommit, find_issue_commits
+
+WORK = "Index\n\nEcos-Issue: 3"
+REPAIR = "Repair: Index\n\nEcos-Issue: 3"
+DROP = "Revert it\n\nEcos-Dropped: 3"
+
+
+def revert(position, subject="No"):
+    return f"{subject}\n\nThis reverts commit {str(position) * 40}."
+
+
+@pytest.mark.parametrize(
+    ("messages", "in_effect"),
+    [
+        ([WORK, REPAIR], "01"),
+        ([WORK, revert(0)], ""),
+        ([WORK, revert(0), revert(1)], "0"),
+        ([WORK, REPAIR, revert(1)], "0"),
+        ([WORK, REPAIR, revert(0)], ""),
+        ([WORK, revert(0), WORK], "2"),
+        ([WORK, REPAIR, DROP], ""),
+        ([WORK, REPAIR, DROP, revert(2)], "01"),
+        ([WORK, revert(9)], "0"),
+        ([WORK, 'Revert "Index"'], "0"),
+        ([WORK, revert(9, 'Revert "Index"')], ""),
+        ([WORK, revert(9, 'Revert "Index"'), revert(8, 'Reapply "Index"')], "0"),
+        ([f"{WORK}\r\n\r\nSquashed with more"], "0"),
+        ([WORK, "Ecos-Dropped: 3\n\nEcos-Issue: 4"], "0"),
+    ],
+)
+def test_issue_has_the_commits_that_no_revert_in_effect_undoes(messages, in_effect):
+    commits = [BranchCommit(str(position) * 40, text) for position, text in enumerate(messages)]
+    assert "".join(sha[0] for sha in find_issue_commits(commits).get(3, ())) == in_effect
