@@ -48,6 +48,7 @@ class LineComment(Comment):
     diff_hunk: str | None = None
     """The part of the diff that ends with the line on which the comment was written."""
     node_id: str = ""
+    in_reply_to_id: int | None = None
 
 
 class _NodeWithId(GitHubShape):

@@ -1,10 +1,13 @@
-"""Finds the warnings that a person should see before a merge, although they do not stop it. Pure."""
+"""Finds the warnings that a person should see before a merge, although they do not stop it."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from enum import StrEnum
 
 from bot.features.merging.dependencies import list_issues_of_pull
+from bot.features.merging.remarks import has_unanswered_remark
+from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.frozen import dataclass
+from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
@@ -23,6 +26,7 @@ class CaveatKind(StrEnum):
 
     REPAIR_RUNS = "repair-runs"
     CHANGES_REQUESTED = "changes-requested"
+    UNANSWERED = "unanswered"
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
     WORK_REMOVED = "work-removed"
@@ -41,6 +45,19 @@ class MergeCaveat:
 def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` that is still to be changed or tested."""
     return [MergeCaveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
+
+
+async def list_pulls_with_remarks(
+    pulls: Mapping[IssueId, MergeablePull], state: State, send: Send
+) -> list[MergeCaveat]:
+    """Return a warning for each of ``pulls`` that has an unanswered comment. Raises Outage."""
+    return [
+        MergeCaveat(pull, CaveatKind.UNANSWERED)
+        for pull, remote_pull in pulls.items()
+        if _find_concern(pull, state) is not CaveatKind.CHANGES_REQUESTED
+        if (remote := find_remote_repository(pull.repo, state, send))
+        if await has_unanswered_remark(remote_pull, remote, state)
+    ]
 
 
 def list_missing_issues(

@@ -13,6 +13,7 @@ from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
 from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
+from bot.features.merging.remarks import is_by_person
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import LeftOut, find_open_pulls
@@ -25,10 +26,8 @@ from bot.features.merging.texts import (
 from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass
 from bot.github.objects import to_instant
-from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
-from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -232,7 +231,7 @@ async def is_new_comment_by_person(
     grammar = name_lookup.get_thread_grammar(asked.state, asked.app, None)
     texts = await asking.read_texts(TextRequest((comment.body,), (), grammar))
     words = texts.contents.get(comment.body)
-    return words is not None and not has_agent_mark(words) and find_marker(words) is None
+    return words is not None and is_by_person(words)
 
 
 async def _list_unproven_heads(

@@ -3,7 +3,12 @@
 from collections.abc import Collection, Sequence
 from dataclasses import field
 
-from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_unfinished_pulls
+from bot.features.merging.caveats import (
+    MergeCaveat,
+    list_missing_issues,
+    list_pulls_with_remarks,
+    list_unfinished_pulls,
+)
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.remote_repository import (
@@ -115,7 +120,11 @@ async def fetch_merge_listing(
     missing = list_missing_issues(parts - {item}, [*pulls, *just_merged], audience)
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
-    caveats = (*list_unfinished_pulls(pulls, state), *missing)
+    caveats = (
+        *list_unfinished_pulls(pulls, state),
+        *await list_pulls_with_remarks(pulls, state, send),
+        *missing,
+    )
     dependents = map_dependents([pull for pull in shown if pull not in refused], audience)
     caveats = await add_removal_caveats(caveats, pulls, state, send)
     return MergeListing(pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted))

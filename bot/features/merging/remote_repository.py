@@ -173,6 +173,12 @@ class RemoteRepository:
             return False
         return (await self._fetch_permission(person)).is_at_least(Permission.WRITE)
 
+    async def may_triage(self, person: Actor) -> bool:
+        """Return whether ``person`` has the rights with which a request for changes counts."""
+        if person.bot or not person.login:
+            return False
+        return (await self._fetch_permission(person)).is_at_least(Permission.TRIAGE)
+
     async def find_push_refusal(
         self, person: Actor, branch: str, *, as_user: bool
     ) -> MergeStage | None:

@@ -200,7 +200,10 @@ def explain_merging_alone(why: str, language: Language) -> Markdown:
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language) -> str:
     """Return the words that follow the name of the caveat's item."""
     is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
-    return str(TEXTS[language].concern(why="unconfirmed" if is_unconfirmed else caveat.why.value))
+    why = "unconfirmed" if is_unconfirmed else caveat.why.value
+    return str(
+        TEXTS[language].concern(why=why, name=str(get_issue_ref(audience.state, caveat.item)))
+    )
 
 
 def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience) -> str:

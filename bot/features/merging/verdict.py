@@ -28,6 +28,7 @@ from bot.features.merging.dependencies import (
 from bot.features.merging.dropped_work import judge_dropped_work, list_dropped_issues
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.landings.guard import judge_landings
+from bot.features.merging.later_words import judge_known_requests, judge_unread_words
 from bot.features.merging.pin_commit import moves_only_pins
 from bot.features.merging.remote_repository import (
     MergeablePull,
@@ -140,6 +141,8 @@ async def _judge_pull(
         return verdict
     if is_related_clear and (hold := await judge_related_pulls(candidate, is_related_clear, send)):
         return hold
+    if hold := await judge_unread_words(candidate, remote):
+        return hold
     return await _take_last_look(candidate, remote, checks, base_commit)
 
 
@@ -218,8 +221,8 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
         return Hold(MergeStage.TURNED_OFF)
     if candidate.now >= candidate.request.at + REQUEST_LIFETIME:
         return Hold(MergeStage.EXPIRED, pinned.note)
-    if held_back := judge_stopped_dependents(candidate):
-        return held_back
+    if stop := judge_known_requests(candidate) or judge_stopped_dependents(candidate):
+        return stop
     expected_merges = [*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()]
     if await is_any_obstacle_unmet(
         list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send

@@ -28,6 +28,7 @@ from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
@@ -48,6 +49,7 @@ class MergeWatcher(FeatureWorker):
         context.watch_state(LANDINGS.of, changed)
         context.watch_state(MERGE_TESTS.of, changed)
         context.watch_state(BRANCH_READINGS.of, changed)
+        context.watch_state(REPAIRS.of, changed)
         pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)

@@ -2,11 +2,11 @@
 
 Each attempt first judges the pull request anew. So an attempt after a lost answer sees the merge, and sends
 nothing.
-
-https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
 """
 
 import dataclasses
+from collections.abc import Awaitable, Callable
+from functools import partial
 
 from bot.errors import Outage
 from bot.features.merging.candidate import (
@@ -20,19 +20,22 @@ from bot.features.merging.candidate import (
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.landings.facts import store_landing
 from bot.features.merging.remote_repository import RemoteRepository
+from bot.features.merging.sending import (
+    NOTHING_SENT,
+    MergeOutcome,
+    finish_with,
+    send_mark_ready,
+    send_merge,
+)
 from bot.features.merging.verdict import judge_candidate_again
 from bot.frozen import replace
-from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
+from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path
 from bot.github.writes.classify import (
     MIN_RETRY_DELAY,
-    CallSuccess,
-    PermanentRefusal,
     RetryLater,
-    classify_outcome,
     compute_retry_delay,
     postpone_or_give_up,
-    send_and_classify,
 )
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import (
@@ -44,7 +47,6 @@ from bot.orchestrator.act.write_kind import (
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
-from bot.record.detail import Details, FeatureDetail
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.joint_runs import list_pull_members
@@ -59,9 +61,6 @@ MAX_VERDICT_AGE = Duration(60_000)
 """How long after its step was judged a write may still be sent. After a sleep or a restore, the watcher
 decides anew.
 """
-_MARK_READY_MUTATION = (
-    "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
-)
 
 
 @kind("merge-pull")
@@ -75,15 +74,6 @@ class MergePull(Action):
     """The time of that request."""
     is_draft: bool = False
     judged_at: Instant = Instant(0)
-
-
-@kind("merge-outcome")
-class MergeOutcome(FeatureDetail):
-    """Records the stage in which a write left its pull request, such as merged or in conflict."""
-
-    stage: MergeStage
-    note: MergeNote | None = None
-    merge_commit: str = ""
 
 
 def list_pending_merges(state: State) -> list[MergePull]:
@@ -117,7 +107,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     candidate = task.plan
     assert isinstance(action, MergePull), "no other action is written here"
     if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
-        return WritePerformed(status=0, already=True)
+        return NOTHING_SENT
     response_times = [candidate.now]
 
     async def send_and_record_time(call: Call) -> Outcome:
@@ -126,7 +116,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         return response.outcome
 
     try:
-        call = await _build_call(
+        send_step = await _prepare_step(
             action, candidate, RemoteRepository(send_and_record_time, task.installation, task.repo)
         )
         verdict = await judge_candidate_again(candidate, send_and_record_time)
@@ -138,27 +128,27 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
             task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False)
         )
     if isinstance(verdict, Merged):
-        return _finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=verdict.commit))
+        return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=verdict.commit))
     if isinstance(verdict, Hold) and not verdict.is_wait:
-        return _finish_with(MergeOutcome(verdict.stage, verdict.note))
+        return finish_with(MergeOutcome(verdict.stage, verdict.note))
     if isinstance(verdict, PinCommit):  # The watcher takes that step first.
-        return WritePerformed(status=0, already=True)
+        return NOTHING_SENT
     if action.is_draft and verdict != MarkReady():
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)
-    if call is None or not (
+    if send_step is None or not (
         action.is_draft or verdict == ReadyToMerge(candidate.pinned.judged_base)
     ):
-        return WritePerformed(status=0, already=True)
+        return NOTHING_SENT
     if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
-        return WritePerformed(status=0, already=True)
-    return await (_send_mark_ready(task, call) if action.is_draft else _send_merge(task, call))
+        return NOTHING_SENT
+    return await send_step(task)
 
 
-async def _build_call(
+async def _prepare_step(
     action: MergePull, candidate: MergeCandidate, remote: RemoteRepository
-) -> Call | None:
-    """Build the GitHub call that merges the pull request or marks it as ready.
+) -> Callable[[WriteTask], Awaitable[WriteResult]] | None:
+    """Return the function that merges the pull request or marks it as ready.
 
     Return ``None`` if the pull request is gone. Raises Outage.
     """
@@ -168,14 +158,13 @@ async def _build_call(
     if remote_pull is None:
         return None
     if action.is_draft:
-        mutation = {"query": _MARK_READY_MUTATION, "variables": {"id": remote_pull.node_id}}
-        return Call(remote.installation, "POST", GRAPHQL_PATH, body=mutation)
+        return partial(send_mark_ready, node_id=remote_pull.node_id)
     body = {"sha": pinned.head, "merge_method": await remote.choose_merge_method(pinned.base)}
     if body["merge_method"] == "squash":  # By default, GitHub takes the messages of the commits.
         body["commit_title"] = f"{remote_pull.title} (#{number})"
         body["commit_message"] = _build_squash_message(action.item, candidate.audience)
     path = f"{build_repository_path(remote.name)}/pulls/{number}/merge"
-    return Call(remote.installation, "PUT", path, body=body)
+    return partial(send_merge, call=Call(remote.installation, "PUT", path, body=body))
 
 
 def _build_squash_message(pull: IssueId, audience: Audience) -> str:
@@ -190,55 +179,6 @@ def _build_squash_message(pull: IssueId, audience: Audience) -> str:
         if closer is IssueClosingOutcome.GITHUB or (closer.closes_issue and issue in members)
     )
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
-
-
-async def _send_mark_ready(task: WriteTask, call: Call) -> WriteResult:
-    response = await send_and_classify(task, call)
-    if isinstance(response, RetryLater):
-        return postpone_or_give_up(task, response)
-    if isinstance(response, PermanentRefusal) or (response.body or {}).get("errors"):
-        return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
-    return WritePerformed(response.status, request_id=response.request_id)
-
-
-async def _send_merge(task: WriteTask, call: Call) -> WriteResult:
-    """Send the call that merges a pull request, and turn GitHub's answer into a final stage or a retry."""
-    raw_response = await task.send(call)
-    if isinstance(raw_response.outcome, GitHubAnswer) and raw_response.outcome.status == 409:
-        return _finish_with_stage(MergeStage.NEW_COMMIT, 409)
-    response = classify_outcome(call, raw_response, task.tries.failure_count)
-    if isinstance(response, CallSuccess):
-        commit = str((response.body or {}).get("sha") or "")
-        details = Details(MergeOutcome(MergeStage.MERGED, merge_commit=commit))
-        return WritePerformed(response.status, request_id=response.request_id, details=details)
-    if isinstance(response, RetryLater):
-        # A merge without an answer may still take effect, so the next look waits for that.
-        settled_at = response.at + (task.timeouts.quiet_period if response.uncertain else 0)
-        retry_at = Instant(max(response.retry_at, settled_at))
-        return postpone_or_give_up(task, dataclasses.replace(response, retry_at=retry_at))
-    if response.status in (403, 404):
-        return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
-    if "base branch was modified" in response.reason.lower():
-        return WritePerformed(response.status, already=True)  # It is judged anew, and sent again.
-    merge_status = await send_and_classify(task, Call(task.installation, "GET", call.path))
-    if isinstance(merge_status, RetryLater):
-        return postpone_or_give_up(task, merge_status)
-    if isinstance(merge_status, CallSuccess):
-        return WritePerformed(
-            status=0, already=True
-        )  # The next look finds the merge and its commit.
-    has_conflict = "conflict" in response.reason.lower()
-    return _finish_with_stage(
-        MergeStage.CONFLICT if has_conflict else MergeStage.REFUSED, response.status
-    )
-
-
-def _finish_with_stage(stage: MergeStage, status: int = 0) -> WritePerformed:
-    return _finish_with(MergeOutcome(stage), status)
-
-
-def _finish_with(outcome: MergeOutcome, status: int = 0) -> WritePerformed:
-    return WritePerformed(status, already=True, details=Details(outcome))
 
 
 def _record_outcome(

@@ -239,9 +239,13 @@ def _extract_error_message(answer: GitHubAnswer) -> str:
     errors = body.get("errors")
     details = map(_format_error_detail, errors if isinstance(errors, list) else ())
     extra_details = "; ".join(detail for detail in details if detail not in message)
-    joined = ": ".join(filter(None, (message, extra_details)))
+    return format_one_line(": ".join(filter(None, (message, extra_details))))
+
+
+def format_one_line(message: str) -> str:
+    """Return a message of GitHub as one line that is safe to print."""
     return " ".join(
-        "".join(character if character.isprintable() else " " for character in joined).split()
+        "".join(character if character.isprintable() else " " for character in message).split()
     )
 
 

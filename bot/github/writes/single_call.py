@@ -6,9 +6,11 @@ from bot.errors import Outage
 from bot.github.objects import GitHubShape, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call
 from bot.github.writes.classify import (
+    MAX_REASON_LENGTH,
     CallResult,
     CallSuccess,
     PermanentRefusal,
+    format_one_line,
     postpone_or_give_up,
     send_and_classify,
 )
@@ -56,6 +58,7 @@ async def resend_planned_call(task: WriteTask) -> SettleResult:
     return FinalCheckResult() if result is None or isinstance(result, WritePerformed) else result
 
 
+GRAPHQL_ERROR_MESSAGE = "GraphQL answered with an error"
 _REST_STATUS_BY_PERMANENT_ERROR = {
     "FORBIDDEN": 403,
     "INSUFFICIENT_SCOPES": 403,
@@ -67,6 +70,11 @@ _REST_STATUS_BY_PERMANENT_ERROR = {
 
 class _GraphqlError(GitHubShape):
     type: str | None = None
+    message: str = ""
+
+    @property
+    def reason(self) -> str:
+        return format_one_line(f"{self.type or ''} {self.message}")[:MAX_REASON_LENGTH]
 
 
 class _MutationResponse(GitHubShape):
@@ -86,15 +94,18 @@ async def send_mutation(task: WriteTask, query: str, **variables: str) -> CallRe
     )
     response = await send_and_classify(task, call, _find_permanent_error)
     if isinstance(response, CallSuccess) and response.body is not None:
-        reason = f"GraphQL refused it: {response.body}"
+        reason = f"GraphQL refused it: {response.body.reason}"
         return PermanentRefusal(
-            _REST_STATUS_BY_PERMANENT_ERROR[response.body], reason, response.at, response.request_id
+            _REST_STATUS_BY_PERMANENT_ERROR[response.body.type],
+            reason,
+            response.at,
+            response.request_id,
         )
     return response
 
 
-def _find_permanent_error(body: Any) -> str | None:
-    """Return the type of the first permanent error in a mutation's response, or None if it reports no errors.
+def _find_permanent_error(body: Any) -> _GraphqlError | None:
+    """Return the first permanent error in a mutation's response, or None if it reports no errors.
 
     Raises Outage if it reports only other errors.
     """
@@ -103,5 +114,7 @@ def _find_permanent_error(body: Any) -> str | None:
         return None
     for error in errors:
         if error.type in _REST_STATUS_BY_PERMANENT_ERROR:
-            return error.type
-    raise Outage("GraphQL answered with an error")
+            return error
+    raise Outage(
+        f"{GRAPHQL_ERROR_MESSAGE}: {errors[0].reason}" if errors else GRAPHQL_ERROR_MESSAGE
+    )

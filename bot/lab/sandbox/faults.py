@@ -38,6 +38,8 @@ class Status:
 
     code: int
     retry_after_s: int | None = None
+    message: str = ""
+    """GitHub's words for any other refusal. With the code 200 they are an error of GraphQL."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,6 +209,9 @@ def refusal_of(fault: Refused) -> Refusal:
         error = {"resource": "IssueComment", "code": "unprocessable", "field": "data"}
         detail = error | {"message": "was submitted too quickly"}
         return Refusal(422, "Validation Failed", wait, (detail,))
+    if fault.message:
+        errors = ({"message": fault.message},) if fault.code == 200 else ()
+        return Refusal(fault.code, fault.message, wait, errors)
     return Refusal(fault.code, SECONDARY if fault.code in (403, 429) else "Server Error", wait)
 
 

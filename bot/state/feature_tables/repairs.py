@@ -78,7 +78,7 @@ class Request:
     review: CommentId | None = None
     """The review in which the changes were requested, if any."""
     written: Instant = Instant(0)
-    """No commit up to this time answers the request. It is GitHub's time of the review, or the start of its repair."""
+    """No commit up to this time answers the request. It is when it was written, or the start of its repair."""
     wish: RepairInstruction | None = None
     by_agent: bool = False
     issue: IssueId | None = None

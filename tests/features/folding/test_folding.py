@@ -162,4 +162,8 @@ def test_graphql_error_while_minimizing_a_reply_is_reported_as_failure() -> None
     stage.world.act(acts.ArchiveRepository("anna", REPOSITORY_NAME), stage.now)
 
     ended = stage.do(stage.task(MinimizeComment(stage.item, reply.id))).result
-    assert ended == GivenUp("GraphQL refused it: FORBIDDEN", uncertain=False, status=403)
+    assert ended == GivenUp(
+        "GraphQL refused it: FORBIDDEN Resource not accessible by integration",
+        uncertain=False,
+        status=403,
+    )

@@ -51,6 +51,7 @@ from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
@@ -112,6 +113,11 @@ class RepairWaits(Message):
     item: IssueId
 
 
+@kind("repair-stops-merge")
+class RepairStopsMerge(Message):
+    """The reply that the repair was recorded, and overrules the earlier request to merge its pull request."""
+
+
 def _parse_repair_arguments(filling: ArgumentParser) -> Repair:
     """Parse the arguments of ``/ecos repair`` into the item and the instructions.
 
@@ -168,7 +174,12 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     wish = _find_wish(command, pull, speaker, situation)
     named_issue = item if find_joined_pull(item, state) == pull else None
     request = Request(
-        f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent, issue=named_issue
+        f"asked:{situation.cause}",
+        situation.now,
+        written=speaker.at,
+        wish=wish,
+        by_agent=by_agent,
+        issue=named_issue,
     )
     repair = get_repair_state(pull, state)
     with_wishes = [earlier for earlier in repair.requests if earlier.wish][-MAX_WISHES_PER_PULL:]
@@ -188,8 +199,9 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
             count_facts += (StopLifted(issue),)
         issue = named_issue
+    reply = RepairStopsMerge() if is_awaiting_merge(pull, state) else None
     if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
-        return CommandAnswer(None, count_facts)
+        return CommandAnswer(reply, count_facts)
     if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
         return CommandAnswer(RepairWaits(issue), count_facts)
     lift_facts = lift_holds_for_repair_request(
@@ -198,7 +210,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
     is_stopped = find_stopped_plan(issue, work) is not None
     return CommandAnswer(
-        PlanStillStopped(issue) if is_stopped else None, (*count_facts, *lift_facts)
+        PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts)
     )
 
 
@@ -262,7 +274,9 @@ def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> It
 
 def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return TEXTS[audience.language].refused(name=name)
+    pulls = _list_candidate_pulls(message.item, audience.state) if name else []
+    is_merging = any(is_awaiting_merge(pull, audience.state) for pull in pulls)
+    return TEXTS[audience.language].refused(name=name, is_merging=is_merging)
 
 
 def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:
@@ -283,5 +297,6 @@ COMMAND_HANDLER = CommandHandler(
 NEEDS = DecisionNeeds(lambda *_: (), ask=_store_typed_wish)
 MESSAGE_RENDERERS = (
     MessageRenderer(RepairRefused, _render_repair_refused),
+    MessageRenderer(RepairStopsMerge, lambda _, audience: TEXTS[audience.language].stops_merge()),
     MessageRenderer(RepairWaits, _render_repair_waits),
 )

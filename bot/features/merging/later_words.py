@@ -1,0 +1,114 @@
+"""Stops a merge if somebody has asked for changes after the request. Its coroutines raise Outage."""
+
+from datetime import UTC, datetime
+
+from bot.features.merging.candidate import Hold, MergeCandidate
+from bot.features.merging.dependencies import list_issues_of_pull
+from bot.features.merging.remarks import has_command, is_by_person
+from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
+from bot.frozen import dataclass
+from bot.github.changes import ChangedComment, ListEndpoint, Review
+from bot.github.objects import GitHubAccount, parse_review_verdict, to_actor, to_instant
+from bot.record.snapshots import Verdict
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.repairs import RepairReason, get_repair_state
+from bot.vocabulary import Duration, Instant, IssueId
+
+MIN_WAIT_FOR_COMMAND = Duration(30_000)
+"""How long any new command holds up a merge. ecos can learn that a thread has changed before it reads the comment."""
+MAX_WAIT_FOR_COMMAND = Duration(20 * 60_000)
+"""How long a command that ecos has not carried out yet holds up a merge. Its webhook may never come."""
+_CHANGES_REQUESTED = Hold(MergeStage.CHANGES_REQUESTED)
+
+
+@dataclass(frozen=True, slots=True)
+class _Text:
+    """A comment or review, as GitHub lists it."""
+
+    thread: IssueId
+    user: GitHubAccount | None
+    written_at: datetime | None
+    body: str | None
+
+
+def judge_known_requests(candidate: MergeCandidate) -> Hold | None:
+    """Stop for a review or ``/ecos repair`` that ecos has read. Its own repairs and tests do not count."""
+    requests = get_repair_state(candidate.pinned.pull, candidate.audience.state).requests
+    is_overruled = any(
+        request.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
+        and not request.by_agent
+        and request.at > candidate.request.at
+        and request.written >= _get_second_of_request(candidate)
+        for request in requests
+    )
+    return _CHANGES_REQUESTED if is_overruled else None
+
+
+async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository) -> Hold | None:
+    """Look on GitHub for what polling has not brought yet: stop for a review, and wait for a command."""
+    pull = candidate.pinned.pull
+    endpoint = ListEndpoint("reviews", f"pulls/{pull.number}/reviews", Review, size=100)
+    reviews = [
+        review
+        for review in await remote.fetch_list(endpoint) or ()
+        if review.submitted_at
+        and to_instant(review.submitted_at) >= _get_second_of_request(candidate)
+    ]
+    last_verdicts = {
+        to_actor(review.user): verdict
+        for review in sorted(reviews, key=lambda review: review.id)
+        if (verdict := parse_review_verdict(review.state))
+    }
+    for reviewer, verdict in last_verdicts.items():
+        if verdict is Verdict.CHANGES_REQUESTED and await remote.may_triage(reviewer):
+            return _CHANGES_REQUESTED
+    texts = [_Text(pull, review.user, review.submitted_at, review.body) for review in reviews]
+    for text in (*texts, *await _fetch_later_comments(candidate, remote)):
+        if _may_be_unread_command(text, candidate) and await remote.may_triage(to_actor(text.user)):
+            return Hold(
+                MergeStage.WAITING, MergeNote(MergeCause.UNREAD_COMMAND, items=(text.thread,))
+            )
+    return None
+
+
+def _get_second_of_request(candidate: MergeCandidate) -> Instant:
+    """Return the time of the request as GitHub would state it, which knows only whole seconds."""
+    return Instant(candidate.request.at // 1_000 * 1_000)
+
+
+async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteRepository) -> list[_Text]:
+    """Fetch the recent comments on the pull request, its lines, its issues and its plan."""
+    pull = candidate.pinned.pull
+    state = candidate.audience.state
+    plans = (
+        item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request
+    )
+    threads = {pull, *list_issues_of_pull(pull, state), *plans}
+    since = max(_get_second_of_request(candidate), candidate.now - MAX_WAIT_FOR_COMMAND)
+    query = (("since", f"{datetime.fromtimestamp(since // 1_000, UTC):%Y-%m-%dT%H:%M:%SZ}"),)
+    on_lines = ListEndpoint(
+        "comments", f"pulls/{pull.number}/comments", ChangedComment, query, size=100
+    )
+    comments = [(pull, comment) for comment in await remote.fetch_list(on_lines) or ()]
+    in_threads = ListEndpoint("comments", "issues/comments", ChangedComment, query, size=100)
+    for repo in sorted({thread.repo for thread in threads}):
+        home = find_remote_repository(repo, state, remote.send)
+        for comment in (await home.fetch_list(in_threads) if home else None) or ():
+            thread = IssueId(repo, int(comment.issue_url.rpartition("/")[2]))
+            if thread in threads:
+                comments.append((thread, comment))
+    return [
+        _Text(thread, comment.user, comment.created_at, comment.body)
+        for thread, comment in comments
+    ]
+
+
+def _may_be_unread_command(text: _Text, candidate: MergeCandidate) -> bool:
+    state = candidate.audience.state
+    thread = state.items.get(text.thread)
+    if not (thread and text.written_at and text.body):
+        return False
+    written_at = to_instant(text.written_at)
+    wait = MAX_WAIT_FOR_COMMAND if thread.updated_at < written_at else MIN_WAIT_FOR_COMMAND
+    is_new = candidate.request.at < written_at and candidate.now < written_at + wait
+    return is_new and is_by_person(text.body) and has_command(text.body, state)

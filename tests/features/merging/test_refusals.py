@@ -1,0 +1,47 @@
+"""ecos tries again after a refusal that passes, and shows GitHub's reason for one that lasts."""
+
+import pytest
+
+from bot.features.merging.arguments import ListMerge
+from bot.features.merging.sending import MAX_TRIES_AFTER_REFUSAL
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from tests.features.merging.desk import FIRST, MergeHarness
+
+MERGE, READY = ("PUT", "/merge$"), ("POST", "/graphql$")
+PASSING_REFUSALS = [
+    (MERGE, Status(409, message="Head branch is out of date")),
+    (MERGE, Status(405, message="Base branch was modified. Review and try the merge again.")),
+    (READY, Status(200, message="Something went wrong while executing your query.")),
+]
+
+
+def merge_against(call, refusal, times):
+    desk = MergeHarness(draft=True)
+    desk.world.faults = FaultPlan(rules=(Rule(refusal, *call, times=times),))
+    desk.merge(FIRST)
+    (row,) = desk.ask(ListMerge(FIRST, only_request=True)).request
+    return desk, row
+
+
+@pytest.mark.parametrize(("call", "refusal"), PASSING_REFUSALS)
+def test_passing_refusal_is_tried_again(call, refusal):
+    desk, _ = merge_against(call, refusal, times=2)
+    assert desk.list_merged() == [FIRST]
+
+
+@pytest.mark.parametrize(("call", "refusal"), PASSING_REFUSALS)
+def test_refusal_that_does_not_pass_ends_the_merge_with_its_words(call, refusal):
+    _, row = merge_against(call, refusal, times=MAX_TRIES_AFTER_REFUSAL + 1)
+    assert row.stage == "refused"
+    assert refusal.message in row.note
+
+
+@pytest.mark.parametrize(
+    ("message", "lacks_right"),
+    [("Resource not accessible by personal access token", True), ("Ask @admin <b>now</b>", False)],
+)
+def test_lasting_refusal_is_quoted_as_text_and_gets_only_advice_that_fits(message, lacks_right):
+    desk, row = merge_against(MERGE, Status(403, message=message), times=1)
+    assert row.stage == "forbidden"
+    assert f"`403 {message}`" in desk.read_last_comment(FIRST)
+    assert ("contents: write" in row.note) is lacks_right
