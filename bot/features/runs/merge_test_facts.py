@@ -12,6 +12,7 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.merge_tests import MergeTestOffer
+from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
 from bot.state.feature_tables.merge_tests import (
     MAX_TESTS_PER_PULL,
     MERGE_TEST_OFFERS,
@@ -49,6 +50,7 @@ class MergeTestOfferCalled(FeatureInbound):
 
     runner: str
     offer: MergeTestOffer | None
+    item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
 @kind("merge-test-offer-changed")
