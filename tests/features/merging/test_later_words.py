@@ -193,7 +193,7 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
 
     own_remark = desk.act(acts.Review("anna", ref.repo, ref.number, "Negative?", at_line=True))
     assert is_warned()
-    desk.act(acts.ResolveThread("anna", own_remark.comment))
+    desk.act(acts.ResolveThread("anna", own_remark.id))
     assert not is_warned()
 
     desk.say(REVIEWER, FIRST, "Why?")
