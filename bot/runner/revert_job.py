@@ -75,11 +75,9 @@ class _RevertRun:
         commits = await list_commits_to_revert(
             self._clone.git, head.commit, head.base.commit, issue
         )
+        await self._refuse_mixed_work(commits)
         if not commits:
-            await self._refuse_unmarked_work()
             return head.commit
-        if any(commit.list_issues() != [issue] for commit in commits):
-            raise ContentRefused(self._explain_mixed_work())
         scratch = head.base.commit if await self._is_last_work() else await self._revert(commits)
         if scratch is None:
             return None
@@ -110,24 +108,19 @@ class _RevertRun:
             for commit in commits
         )
 
-    async def _refuse_unmarked_work(self) -> None:
-        """Raise ContentRefused if the work may be in commits that a person has squashed or reworded."""
-        commits = await read_branch_commits(
-            self._clone.git, self._head.commit, self._head.base.commit
-        )
-        is_named = any(
-            self._job.issue in (*commit.list_issues(), *commit.list_issues(DROP_TRAILER))
-            for commit in commits
-        )
-        if self._job.has_joined and not is_named:
-            raise ContentRefused(self._explain_mixed_work())
-
-    def _explain_mixed_work(self) -> str:
+    async def _refuse_mixed_work(self, own_commits: Sequence[BranchCommit]) -> None:
+        """Raise ContentRefused if a person has squashed or reworded commits, so that the work cannot be told apart."""
+        head = self._head
         issue = self._job.issue
-        return (
-            f"The work of #{issue} has no commit of its own. Take it out yourself, "
-            f"with a commit whose message ends in the line `{DROP_TRAILER}: {issue}`."
-        )
+        unnamed = set(self._job.joined_issues)
+        for commit in await read_branch_commits(self._clone.git, head.commit, head.base.commit):
+            unnamed.difference_update(commit.list_issues(), commit.list_issues(DROP_TRAILER))
+        is_shared = any(unnamed or commit.list_issues() != [issue] for commit in own_commits)
+        if is_shared or issue in unnamed:
+            raise ContentRefused(
+                f"The work of #{issue} has no commits of its own. Take it out yourself, "
+                f"with a commit whose message ends in the line `{DROP_TRAILER}: {issue}`."
+            )
 
     async def _check_revert(self, commit: str) -> None:
         """Raise ContentRefused unless ``commit`` may be published. What the base has is nothing new."""

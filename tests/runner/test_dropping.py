@@ -72,13 +72,13 @@ def list_changed_files(lab, issue):
     return run_git(lab, issue, "diff", "--name-only", f"main...{head}").split()
 
 
-async def push_by_hand(lab, branch, files, message="By hand"):
-    """Push one commit to ``branch`` of the API. A text of None removes the file."""
+async def push_by_hand(lab, branch, files, message="By hand", *, onto=""):
+    """Push one commit to ``branch`` of the API, by default on top of it. A text of None removes the file."""
     checkout = lab.folder / "by-hand"
     if not checkout.exists():
         run_git_command(lab.folder, "init", "-q", checkout.name)
     origin = run_git(lab, PLAN, "rev-parse", "--absolute-git-dir").strip()
-    run_git_command(checkout, "fetch", "-q", origin, branch)
+    run_git_command(checkout, "fetch", "-q", origin, onto or branch)
     run_git_command(checkout, "checkout", "-q", "FETCH_HEAD")
     for name, text in files.items():
         (checkout / name).parent.mkdir(parents=True, exist_ok=True)
@@ -88,7 +88,7 @@ async def push_by_hand(lab, branch, files, message="By hand"):
             (checkout / name).write_text(text)
     run_git_command(checkout, "add", "-A")
     run_git_command(checkout, "commit", "-qm", message)
-    await lab.push_as_person("api", checkout, f"HEAD:refs/heads/{branch}")
+    await lab.push_as_person("api", checkout, f"+HEAD:refs/heads/{branch}")
     await lab.stage.rest()
 
 
@@ -146,6 +146,32 @@ async def test_unreported_commit_of_a_closed_issue_is_not_merged_and_a_shared_on
 
     assert await list_mergeable(machine) == []
     assert await drop(machine, table) == "fault"
+
+
+async def test_issues_that_were_squashed_under_one_trailer_are_not_reverted(machine):
+    lab = machine.lab
+    table, index = await plan_two_issues(machine)
+    await machine.run_once(OWN_FILE)
+    files = {"issue-1.txt": f"{table}\n", "issue-2.txt": f"{index}\n"}
+    await push_by_hand(
+        lab, get_branch(lab, table), files, "Add a table\n\nEcos-Issue: 1", onto="main"
+    )
+
+    assert [await drop(machine, table), await drop(machine, index)] == ["fault", "fault"]
+
+
+async def test_drop_of_the_last_issue_keeps_a_commit_of_a_person_and_the_pull_request(machine):
+    lab = machine.lab
+    table, index = await plan_two_issues(machine)
+    await drop(machine, index)
+    await machine.run_once(OWN_FILE)
+    branch = get_branch(lab, table)
+    await push_by_hand(lab, branch, {"mine.txt": "mine"})
+
+    assert await drop(machine, table) == "out"
+
+    assert run_git(lab, PLAN, "diff", "--name-only", "main", branch).split() == ["mine.txt"]
+    assert not lab.is_closed("shop/api#4")
 
 
 @pytest.mark.long

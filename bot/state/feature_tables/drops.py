@@ -7,7 +7,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId, ItemState
+from bot.vocabulary import Instant, IssueId, ItemKind, ItemState
 
 
 class DropStage(StrEnum):
@@ -61,4 +61,9 @@ def list_pending_drops(pull: IssueId, state: State) -> dict[IssueId, IssueDrop]:
 def list_dropped_bases(item: IssueId, state: State) -> list[IssueId]:
     """List the dropped items that ``item`` goes on without. One that is reopened is needed again."""
     bases = DROPPED_BASES.of(state).get(item, ())
-    return [basis for basis in bases if has_state(basis, ItemState.CLOSED, state)]
+    return [
+        basis
+        for basis in bases
+        if has_state(basis, ItemState.CLOSED, state)
+        if basis in DROPS.of(state) or state.items[basis].kind is ItemKind.PULL_REQUEST
+    ]

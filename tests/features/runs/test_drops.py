@@ -80,3 +80,18 @@ def test_lone_pull_request_without_its_closing_line_is_left_out_closed_and_redon
 
     harness.does(acts.ReopenIssue, "anna", harness.issue)
     assert harness.job().number == job.number
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("milliseconds", [0, 3_000])
+def test_reopening_before_the_next_poll_takes_the_drop_back(milliseconds):
+    harness = JointHarness(polls=True)
+    harness.join(harness.job())
+    harness.settle()
+    harness.ask(DropIssue(harness.issue, confirm=True))
+    while harness.is_open(harness.issue):
+        harness.wait(10)
+    harness.wait(milliseconds)
+    harness.does(acts.ReopenIssue, "anna", harness.issue)
+
+    assert len(harness.ask(ListMerge(harness.plan)).pulls) == 1

@@ -57,8 +57,8 @@ class RevertJob(Chore, frozen=True, kw_only=True):
 
     issue: int
     language: str
-    has_joined: bool
-    """Whether the bot takes the work to be in the pull request."""
+    joined_issues: tuple[int, ...]
+    """The issues whose work the bot takes to be in the pull request."""
     asked_at: int
     """When a person last asked for the drop."""
 

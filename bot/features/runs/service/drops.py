@@ -14,7 +14,7 @@ from bot.features.runs.service.starting import get_item_language
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
+from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.repairs import list_repair_causes
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -97,7 +97,8 @@ def list_revert_jobs(caller: Caller, profile: str) -> Iterator[types.RevertJob]:
         pull = drop.pull
         if pull is None or pull in listed_pulls or not _may_revert(caller, profile, issue):
             continue
-        if drop.stage is DropStage.CONFLICT and state.heads.get(pull) == drop.head:
+        has_conflict = drop.stage is DropStage.CONFLICT and state.heads.get(pull) == drop.head
+        if has_conflict and list_repair_causes(pull, state):  # It is an agent's turn.
             continue
         listed_pulls.add(pull)
         repository = state.repositories[pull.repo].snapshot.name
@@ -108,7 +109,7 @@ def list_revert_jobs(caller: Caller, profile: str) -> Iterator[types.RevertJob]:
             profile=drop.profile,
             issue=issue.number,
             language=get_item_language(caller, pull).value,
-            has_joined=find_joined_pull(issue, state) == pull,
+            joined_issues=tuple(member.number for member in list_pull_members(pull, state)),
             asked_at=drop.at,
         )
 
