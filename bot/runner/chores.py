@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from bot.backoff import compute_backoff
 from bot.errors import Outage
 from bot.features.runs.chore import Chore
-from bot.features.runs.drops.arguments import RevertJob
+from bot.features.runs.drop_arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob
 from bot.runner.merge_tests import run_merge_test

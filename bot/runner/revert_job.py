@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.features.runs.drops.arguments import ReportRevert, RevertJob, RevertOutcome
+from bot.features.runs.drop_arguments import ReportRevert, RevertJob, RevertOutcome
 from bot.features.runs.operations import REPORT_REVERT
 from bot.features.runs.pin_arguments import PassedTests
 from bot.runner.agents.launch import CannotStart

@@ -11,7 +11,7 @@ from bot.features.claims.tools.arguments import AgentRow
 from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
 from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.drops.arguments import DropIssue, FollowDrop
+from bot.features.runs.drop_arguments import DropIssue, FollowDrop
 from bot.features.runs.operations import CHORES, DROP, FOLLOW_DROP
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts

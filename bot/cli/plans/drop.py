@@ -21,7 +21,7 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.errors import UserMistake
 from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.drops.arguments import DropIssue, DropPreview, DropProgress, FollowDrop
+from bot.features.runs.drop_arguments import DropIssue, DropPreview, DropProgress, FollowDrop
 from bot.features.runs.operations import CHORES, DROP, FOLLOW_DROP
 from bot.system.terminal import has_terminal
 

@@ -4,7 +4,7 @@ from msgspec import Struct
 
 from bot.api.arguments import Arguments
 from bot.features.runs.chore import Chore
-from bot.features.runs.drops.arguments import RevertJob
+from bot.features.runs.drop_arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob, ProfileName
 

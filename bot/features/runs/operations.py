@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
 from bot.features.runs import chore_arguments, merge_test_arguments, pin_arguments
-from bot.features.runs.drops import arguments as drops
+from bot.features.runs import drop_arguments as drops
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService

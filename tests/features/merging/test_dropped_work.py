@@ -4,7 +4,7 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
-from bot.features.runs.drops.arguments import DropIssue
+from bot.features.runs.drop_arguments import DropIssue
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts

@@ -72,7 +72,8 @@ async def _gather_effects(asked: GatherRequest, asking: GatherSources) -> Gather
     if command is None or not isinstance(written, CommentWritten):
         return (), ()
     state = asked.state
-    issue = predict_command_item(command.target, written.item.id, written.source.repository, state)
+    where = written.source.repository
+    issue = where and predict_command_item(command.target, written.item.id, where, state)
     if issue is None or not await is_new_comment_by_person(written, asked, asking):
         return (), ()
 

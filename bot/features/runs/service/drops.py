@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
-from bot.features.runs.drops import arguments as types
+from bot.features.runs import drop_arguments as types
 from bot.features.runs.drops.effects import fetch_drop_effects
 from bot.features.runs.drops.facts import DropCalled, DropRefusal, RevertCalled
 from bot.features.runs.drops.texts import describe_effects

@@ -14,11 +14,11 @@ from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Context
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.runs import arguments as types
+from bot.features.runs import drop_arguments as drop_types
 from bot.features.runs import pin_arguments, rules
 from bot.features.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.chore_arguments import Chores, ListChores
-from bot.features.runs.drops import arguments as drop_types
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
