@@ -77,3 +77,19 @@ def test_ruleset_shows_its_merge_methods_and_refuses_the_others(world):
     assert rule["parameters"]["allowed_merge_methods"] == ["squash"]
     assert anna.status("PUT", f"{PULL}/merge", {}) == 405
     assert anna.status("PUT", f"{PULL}/merge", {"merge_method": "squash"}) == 200
+
+
+@pytest.mark.parametrize(
+    ("scopes", "files", "status"),
+    [
+        (("repo",), {".github/workflows/tests.yml": "on: pull_request"}, 403),
+        (("repo",), {".github/workflows/tests.yml": None}, 200),
+        (("repo",), {".github/dependabot.yml": "version: 2"}, 200),
+        (("repo", "workflow"), {".github/workflows/tests.yml": "on: pull_request"}, 200),
+    ],
+)
+def test_merge_needs_the_scope_workflow_only_to_write_a_workflow(world, scopes, files, status):
+    world.store = replace(world.store, token_scopes=scopes)
+    world.act(acts.WriteFile("anna", WAZAA, ".github/workflows/tests.yml", "on: push"), START)
+    world.act(acts.OpenPull("anna", WAZAA, "A change", number=900, files=files), START)
+    assert person(world, "anna").status("PUT", f"/repos/{WAZAA}/pulls/900/merge", {}) == status
