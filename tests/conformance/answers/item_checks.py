@@ -2,7 +2,7 @@
 
 import json
 
-from bot.features.merging.write import MergeOutcome, _send_merge
+from bot.features.merging.sending import MergeOutcome, send_merge
 from bot.features.polling import webhooks
 from bot.github import changes, comment, listing, native_relations, reader, thumbs
 from bot.github.writes import label, new_issue, own_comments, reply, single_call
@@ -170,7 +170,7 @@ async def check_new_comment(recording):
 
 
 async def check_merge(recording):
-    result = await _send_merge(recording.build_write_task(), recording.call)
+    result = await send_merge(recording.build_write_task(), recording.call)
     assert result.details.get(MergeOutcome).merge_commit == recording.body["sha"]
 
 
