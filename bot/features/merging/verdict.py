@@ -115,14 +115,15 @@ async def _judge_pull(
     if remote_pull.draft:
         # Whoever made it a draft again does not want it merged.
         return Hold(MergeStage.DRAFT) if pinned.ready_at else MarkReady()
+    # A test with a library whose branch is red would start a repair of correct code.
+    if hold := await judge_landings(candidate, send):
+        return hold
     base_commit = await remote.fetch_branch_tip(pinned.base)
-    # This comes before all other waits, since the pull requests that it depends on wait for this test too.
+    # This comes before the other waits, since the pull requests that it depends on wait for this test too.
     if verdict := await judge_merge_test(candidate, send, base_commit):
         return verdict
     if candidate.now < pinned.ready_at + CHECKS_GRACE_PERIOD:
         return WAIT
-    if hold := await judge_landings(candidate, send):
-        return hold
     if ahead := select_prerequisites(
         pinned.pull, candidate.list_waiting_ahead(), candidate.audience
     ):
@@ -154,11 +155,15 @@ async def _judge_in_advance(
         return WAIT
     if hold := judge_removed_work(candidate):
         return hold
+    if hold := await judge_dropped_work(
+        candidate.pinned.pull, candidate.audience.state, remote.send
+    ):
+        return hold
     if do_checks_count_in_advance(candidate.pinned.pull, candidate.audience.state):
         checks = await fetch_pull_checks(remote_pull, remote)
         if hold := find_check_hold(candidate, remote_pull, checks):
             return hold
-    return None
+    return await judge_unread_words(candidate, remote)
 
 
 async def _take_last_look(

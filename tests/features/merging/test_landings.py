@@ -58,6 +58,7 @@ def test_dependent_waits_while_a_check_of_the_new_main_is_expected_or_runs():
     assert desk.list_merged() == list(PULLS)
 
 
+@pytest.mark.long
 def test_check_that_never_starts_on_the_new_main_is_given_up():
     desk = start_with_green_main()
     desk.settle()
@@ -98,6 +99,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
 
 
 @pytest.mark.parametrize("is_mended", [False, True])
+@pytest.mark.long
 def test_request_goes_on_despite_checks_or_right_after_main_was_mended(is_mended):
     desk = start_with_green_main(polls=is_mended)
     set_main_status(desk, "failure")
@@ -120,9 +122,11 @@ def test_main_that_was_red_before_a_commit_without_checks_stops_nothing():
     assert read_merge_needs(desk) == {}
 
 
+@pytest.mark.long
 def test_run_that_a_later_push_has_cancelled_is_replaced_by_the_run_of_that_push():
-    desk = start_with_green_main()
-    set_main_status(desk, "success")
+    desk = MergeHarness()
+    desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "success"))
+    merge_library(desk)
     desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "cancelled"))
     push_to_main(desk, FIRST)
     desk.settle()
@@ -141,7 +145,10 @@ def test_unexpected_failure_after_the_only_merge_needs_the_person():
     assert list(read_merge_needs(desk)) == [Wait.BRANCH_RED]
 
 
-@pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
+@pytest.mark.parametrize(
+    "method",
+    ["rebase", *(pytest.param(name, marks=pytest.mark.long) for name in ("merge", "squash"))],
+)
 def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_dependents(method):
     faults = FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),))
     desk = MergeHarness(store=build_store(merge_methods=(method,)), plan=faults)
@@ -166,6 +173,7 @@ def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_depend
     assert read_merge_needs(desk) == {}
 
 
+@pytest.mark.long
 def test_report_of_the_only_merge_says_that_a_push_came_first():
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
     desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))

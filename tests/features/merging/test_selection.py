@@ -37,7 +37,7 @@ def add_pull_of_outsider(desk):
 @pytest.mark.parametrize(
     ("change", "count"),
     [
-        (drop_second_issue, 2),
+        (drop_second_issue, 1),
         (depend_on_pull_outside_the_plan, 2),
         (retarget_second_pull, 2),
         (add_pull_of_outsider, 3),
@@ -53,6 +53,7 @@ def test_review_page_and_merge_take_the_same_pull_requests(change, count):
     assert free == [f"gerivdb/{pull}" for pull in PULLS[:count]]
 
 
+@pytest.mark.long
 def test_pull_requests_that_wait_for_each_other_name_the_cycle_and_merge_after_a_waiver():
     desk = MergeHarness()
     add_dependency(desk, FIRST, desk.issues[1])

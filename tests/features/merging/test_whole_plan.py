@@ -70,6 +70,7 @@ def test_stopped_dependent_holds_library_although_its_dependency_is_gone():
     assert desk.list_stages()[0] == "dependency"
 
 
+@pytest.mark.long
 def test_dependency_that_is_stated_after_the_request_holds_the_library_too():
     desk = MergeHarness()
     other = add_pull_to_plan(desk)
@@ -99,5 +100,26 @@ def test_repeated_merge_call_notices_a_new_commit_of_a_dependent():
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     wait_for_merge_call(desk)
     desk.do(acts.Push, THIRD)
+    desk.settle()
+    assert desk.list_merged() == []
+
+
+def test_library_waits_until_github_has_looked_for_conflicts_in_a_dependent():
+    desk = MergeHarness()
+    shown = desk.list_shown()
+    push_to_main(desk, THIRD, "a.py")
+    desk.ask(RequestMerge(desk.plan, shown))
+    desk.settle()
+    assert desk.list_merged() == []
+
+
+@pytest.mark.parametrize("word", ["drop", "review"])
+def test_later_word_about_a_dependent_holds_the_library_before_ecos_has_polled_it(word):
+    desk = MergeHarness(polls=True)
+    desk.ask(RequestMerge(desk.plan, desk.list_shown()))
+    if word == "drop":
+        desk.do(acts.CloseIssue, desk.issues[-1], reason="not_planned")
+    else:
+        desk.do(acts.Review, THIRD, "No", verdict="changes_requested", by="tom")
     desk.settle()
     assert desk.list_merged() == []

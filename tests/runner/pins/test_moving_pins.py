@@ -391,3 +391,16 @@ async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(releas
 
     assert told == []
     assert plan.list_app_subjects() == ["Show the half"]
+
+
+@pytest.mark.long
+async def test_pin_moves_only_when_the_default_branch_of_the_library_has_passed(submodule):
+    plan = submodule
+    library = RepoName("shop", "api")
+    await plan.run_once()
+    plan.lab.act(acts.SetStatus(USER, library, "publish", "success"))
+    await plan.merge_library_by_hand()
+    for state, job_count in (("pending", 0), ("success", 1)):
+        plan.lab.act(acts.SetStatus(USER, library, "publish", state))
+        await plan.skip_minutes(2)
+        assert len((await plan.machine.parts.bot.call(CHORES, ListChores())).pins) == job_count

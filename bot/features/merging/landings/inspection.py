@@ -53,8 +53,8 @@ async def _judge_branch(
     findings = landing.findings
     age = now - landing.at
     repository = make_repository_item_id(pull.repo)
-    tip = await remote.fetch_branch_tip(findings.branch) or findings.commit
     checks = await _fetch_checks(findings.commit, remote)
+    tip = await remote.fetch_branch_tip(findings.branch) or findings.commit
     newest = checks if tip == findings.commit else await _fetch_checks(tip, remote)
     if tip != findings.commit:
         checks = {key: _update_result(check, newest.get(key)) for key, check in checks.items()}
