@@ -136,6 +136,8 @@ async def check_pull(recording):
     row = recording.body
     pull = await recording.build_merge_client().fetch_pull(1)
     assert (pull.head_commit, pull.base_name) == (row["head"]["sha"], row["base"]["ref"])
+    head_repository = row["head"]["repo"] or {}
+    assert pull.is_from_own_repository == (head_repository.get("id") == row["base"]["repo"]["id"])
     assert pull.is_for_side_branch == (pull.base_name != row["base"]["repo"]["default_branch"])
     assert (await recording.build_feedback_reader().fetch_pull()).mergeable == row["mergeable"]
     runner = recording.build_runner_client()

@@ -7,7 +7,7 @@ from bot.dashboard.review.diffs import describe_files
 from bot.features.merging.branch_rules import list_merge_methods
 from bot.features.preflight.rights import check_token_scopes
 from bot.github import reader
-from bot.github.files import comparison, contents, git_objects, tree
+from bot.github.files import changed_lines, comparison, contents, git_objects, tree
 from bot.vocabulary import Visibility
 from tests.conformance.answers.harness import ITEM
 
@@ -86,6 +86,7 @@ async def check_commits(recording):
         return
     newest = recording.body[0]
     assert tree.read_newest_commit(recording.answer) == newest["sha"]
+    assert git_objects.read_first_commit(recording.answer).sha == newest["sha"]
     parents = await recording.build_merge_client().fetch_parents(newest["sha"])
     assert parents == [parent["sha"] for parent in newest["parents"]]
 
@@ -98,6 +99,10 @@ async def check_comparison(recording):
             kinds = [line["kind"] for line in shown["lines"]]
             assert kinds.count("added") == file["additions"]
             assert kinds.count("removed") == file["deletions"]
+    change = changed_lines.count_changed_lines(compared.files)
+    assert changed_lines.collect_paths(change) == {file.filename for file in compared.files}
+    merge_base = await recording.build_merge_client().fetch_merge_base("work", "main")
+    assert merge_base == row["merge_base_commit"]["sha"]
     assert comparison.read_containment(recording.answer) == (row["ahead_by"] == 0)
 
 

@@ -53,6 +53,7 @@ PULL = find_shapes(
     "github.feedback:MergeablePull",
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",
+    "orchestrator.sync.branch_work:_Pull",
     "runner.pulls:_DescriptionResponse",
     "runner.pulls:_SinglePullResponse",
 )
@@ -67,8 +68,14 @@ BRANCH = find_shapes(
 )
 PROTECTION = find_shapes("features.merging.branch_rules:BranchProtection")
 RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.merging.branch_rules:BranchRule")
-COMMIT = find_shapes("github.files.git_objects:_Commit", "github.files.tree:_CommitWithSha")
-COMPARISON = find_shapes("github.files.comparison:CommitComparison")
+COMMIT = find_shapes(
+    "github.files.comparison:ComparedCommit",
+    "github.files.git_objects:_Commit",
+    "github.files.tree:_CommitWithSha",
+)
+COMPARISON = find_shapes(
+    "github.files.comparison:CommitComparison", "github.files.git_objects:_Comparison"
+)
 CHANGED_FILE = find_shapes("features.config_files.check:_ChangedFile")
 CONTENTS = find_shapes("github.files.contents:_FileContents")
 TREE = find_shapes("github.files.git_objects:_Tree", "github.files.tree:_Tree")
@@ -101,6 +108,7 @@ UNRECORDED = find_shapes(
     # Other routes
     "cli.checkup.registration:_RateLimitResponse",
     "github.files.git_objects:_Blob",
+    "github.files.git_objects:_GitCommit",
 )
 """The types of answers of which there is no recording."""
 
