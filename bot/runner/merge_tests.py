@@ -13,7 +13,7 @@ from bot.features.runs.operations import REPORT_MERGE_TEST
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.base import run_checks_on_base
-from bot.runner.commit_tests import CommandFailure, CommitTester
+from bot.runner.commit_tests import CommitTester
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -22,7 +22,6 @@ from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.toolchains.table import is_install_command
 from bot.vocabulary import IssueRef, RepoName
 
 _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
@@ -53,12 +52,6 @@ async def run_merge_test(parts: RunnerParts, job: MergeTestJob) -> None:
         logs = "" if report.outcome == "passed" else f" (`ecos run logs '{job.pull_request}'`)"
         detail = f"The merge of {job.pull_request} {_OUTCOME_TEXTS[report.outcome]}{logs}."
         parts.report(RunnerEvent(event="notice", detail=detail))
-
-
-def _is_download_failure(failure: CommandFailure) -> bool:
-    return failure.is_set_up and bool(
-        failure.unreadable or is_install_command(failure.ending.command)
-    )
 
 
 class _MergeTestRun:
@@ -121,7 +114,7 @@ class _MergeTestRun:
         if base_failure is None:
             return "failed"
         # A registry that is down says nothing about the base, and must not let an untested merge through.
-        return "fault" if _is_download_failure(base_failure) else "base-fails"
+        return "fault" if base_failure.is_set_up else "base-fails"
 
     async def _fetch_base(self) -> BaseCommit:
         job = self._job

@@ -39,7 +39,6 @@ from bot.features.merging.policy_key import turn_on_merging
 from bot.features.runs import arguments as runs
 from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.operations import CHORES, LIST
-from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 
@@ -95,6 +94,7 @@ def merge_command(
     bot must be running, and it goes on merging if you end this command with Ctrl-C. The exit code is 1 unless all
     the pull requests were merged.
 
+    If a branch, its base or a library has moved since the last test, the result of the merge is tested first.
     If a pull request needs a newer version of a library that is merged before it, the command moves that pin, and
     waits for your release if the library needs one.
     """
@@ -129,8 +129,7 @@ def merge_command(
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
-    offers = (*_list_promised_tests(merge_list), *offers)
-    shown = tuple(ShownPull(row.item, row.head, row.base) for row in merge_list.pulls)
+    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester) for row in merge_list.pulls)
     call_as_operator(
         environment,
         REQUEST_OPERATION,
@@ -163,14 +162,6 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
     return 0
 
 
-def _list_promised_tests(merge_list: MergeList) -> Iterator[MergeTestOffer]:
-    """Yield the tests that the list has announced. They hold even if their runner has stopped since."""
-    for row in merge_list.pulls:
-        if row.tester:
-            repository = row.item.partition("#")[0].casefold()
-            yield MergeTestOffer(row.tester, (RepositoryPattern(repository, has_tests=True),))
-
-
 def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
@@ -180,6 +171,8 @@ def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False)
             yield f"   {row.test}"
         if row.pins:
             yield f"   {row.pins}"
+        if row.branch_update:
+            yield f"   {row.branch_update}"
     for row in merge_list.left_out:
         yield f"Left out: {row.item} {row.note}"
     for row in merge_list.warnings:

@@ -67,7 +67,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
         "warnings": [asdict(row) for row in described.warnings],
         "is_merged": described.is_merged,
         "progress": [asdict(row) for row in described.request],
-        "shown": json.dumps([[row.item, row.head, row.base] for row in described.pulls]),
+        "shown": json.dumps(
+            [[row.item, row.head, row.base, row.tester] for row in described.pulls]
+        ),
         "is_on": described.is_on,
         "is_running": described.is_running,
         "may_write": may_write,

@@ -9,6 +9,8 @@ from bot.features.checks.rendering import describe_dependency_state, find_head_c
 from bot.features.merging.check_summary import summarize_stored_checks
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import MergePreview, list_pulls_in_cycle, preview_merge
+from bot.features.merging.tested_texts import announce_test
+from bot.features.merging.testers import preview_merge_test
 from bot.features.merging.texts import describe_stage, explain_cycle, explain_merging_alone
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
@@ -143,6 +145,7 @@ def _describe_pull(
         "has_untested_commits": bool(head and delivered) and not is_tested,
         "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),
         "merge": _describe_merge_request(pull, audience, language),
+        "merge_test": strip_markdown(announce_test(preview_merge_test(pull, state), language)),
         "pins": _describe_pins(pull, head, audience, language),
         "pin_commits": [
             _describe_pin_commit(result)

@@ -1,6 +1,6 @@
 """The arguments and results of the operations behind ``ecos merge``."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from bot.record.merge_tests import MergeTestOffer
 
@@ -14,6 +14,8 @@ class ShownPull:
     item: str
     head: str
     base: str
+    tester: str = field(default="", compare=False)
+    """The profile whose test the person was promised, if any."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +44,8 @@ class MergeListRow:
     """The sentences that announce a commit which moves pins, if the pull request may get one."""
     despite_checks: bool = False
     """Whether ``--despite-checks-of`` names the pull request."""
+    branch_update: str = ""
+    """The sentence that announces a merge of the base into the branch, if it may get one."""
     test: str = ""
     """The sentence that says whether ecos tests the merge."""
     tester: str = ""
@@ -57,7 +61,7 @@ class ListMerge:
     """Whether to leave out what a new request would take, which saves the calls to GitHub."""
     releases: tuple[NamedRelease, ...] = ()
     offers: tuple[MergeTestOffer, ...] = ()
-    """The tests that the caller can count on, besides those of the runners that wait for work."""
+    """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
 
 
@@ -90,7 +94,7 @@ class RequestMerge:
     cancel: bool = False
     releases: tuple[NamedRelease, ...] = ()
     offers: tuple[MergeTestOffer, ...] = ()
-    """The tests that the caller can count on, besides those of the runners that wait for work."""
+    """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
     """The pull requests to merge despite their checks, if that is not to hold for all."""
 

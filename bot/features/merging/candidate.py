@@ -44,13 +44,19 @@ class ReadyToMerge:
 
 
 @dataclass(frozen=True, slots=True)
-class PinCommit:
-    """The step that lets a request cover a new head, which only moves the announced pins."""
+class AnnouncedCommit:
+    """The step that lets a request cover a new head, which only moves the announced pins or merges the base."""
 
     commit: str
+    merges_base: bool = False
 
 
-Verdict = Hold | Merged | MarkReady | ReadyToMerge | PinCommit
+@dataclass(frozen=True, slots=True)
+class UpdateBranch:
+    """The step that has GitHub merge the base into a branch that must be up to date."""
+
+
+Verdict = Hold | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
 
 
 @dataclass(frozen=True, slots=True)

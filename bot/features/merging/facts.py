@@ -46,8 +46,12 @@ class MergeStepDue(FeatureInbound):
     """Whether ``pull`` is a draft, which is to be marked as ready instead of merged."""
     judged_at: Instant = Instant(0)
     """When ecos found that it is time to merge ``pull`` or to mark it as ready."""
-    pin_commit: str = ""
-    """The new head of ``pull``, if the step is to let the request cover that commit, which only moves pins."""
+    new_head: str = ""
+    """The new head of ``pull``, if the step is to let the request cover that commit."""
+    merges_base: bool = False
+    """Whether ``new_head`` merges the base. Otherwise it moves pins."""
+    is_behind: bool = False
+    """Whether the branch of ``pull`` is to be updated instead of merged."""
     note: MergeNote | None = None
     base_commit: str = ""
     """The newest commit of the base, if it is time to merge ``pull``."""
@@ -81,11 +85,13 @@ class MergeRequested(Fact):
 
 @kind("merge-head-moved")
 class MergeHeadMoved(Fact):
-    """Records that the request for ``item`` covers the commit ``head`` of ``pull``, which moves its announced pins."""
+    """Records that the request for ``item`` covers the commit ``head`` of ``pull``, which its list announced."""
 
     item: IssueId
     pull: IssueId
     head: str
+    merges_base: bool = False
+    """Whether the commit merges the base. Otherwise it moves pins."""
 
 
 @kind("merge-ended")
@@ -175,7 +181,8 @@ def _store_head(branch: State, fact: MergeHeadMoved, index: Index, now: Instant)
     if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
         # The checks of the new commit need time to appear. A draft is still to be marked as ready.
         ready_at = now if pinned.ready_at else pinned.ready_at
-        moved = replace(pinned, head=fact.head, pins=(), ready_at=ready_at)
+        pins = pinned.pins if fact.merges_base else ()
+        moved = replace(pinned, head=fact.head, pins=pins, ready_at=ready_at)
         store_pinned_pull(branch, fact.item, moved, index)
 
 

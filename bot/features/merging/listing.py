@@ -53,6 +53,8 @@ class MergeListing:
     dependents: dict[IssueId, set[IssueId]] = field(default_factory=dict)
     trusted: frozenset[IssueId] = frozenset()
     """Those of ``pulls`` that come from a branch of their own repository, and whose authors may write there."""
+    updatable: frozenset[IssueId] = frozenset()
+    """Those of ``trusted`` whose base may require them to be up to date."""
 
     def pin_pulls(
         self, state: State, offers: Sequence[MergeTestOffer] = ()
@@ -70,6 +72,7 @@ class MergeListing:
                     stand_in.pin
                     for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)
                 ),
+                may_update=pull in self.updatable,
                 test_plan=plan_merge_test(
                     pull, state, is_trusted=pull in self.trusted, own_offers=offers
                 ),
@@ -127,7 +130,30 @@ async def fetch_merge_listing(
     )
     dependents = map_dependents([pull for pull in shown if pull not in refused], audience)
     caveats = await add_removal_caveats(caveats, pulls, state, send)
-    return MergeListing(pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted))
+    updatable = [
+        pull
+        for pull in pulls
+        if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)
+    ]
+    return MergeListing(
+        pulls,
+        left_out,
+        caveats,
+        is_merged,
+        dependents,
+        trusted=frozenset(trusted),
+        updatable=frozenset(updatable),
+    )
+
+
+async def _may_need_update(
+    pull: IssueId, remote_pull: MergeablePull, state: State, send: Send
+) -> bool:
+    """Return whether ``pull`` is behind a base that forbids that, or may come to be. Raises Outage."""
+    if remote_pull.mergeable_state == "behind":
+        return True
+    remote = find_remote_repository(pull.repo, state, send)
+    return remote is not None and await remote.is_protected(remote_pull.base_name)
 
 
 async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, send: Send) -> bool:

@@ -132,6 +132,12 @@ class RemoteRepository:
         shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
         return shown_branch.commit.sha if shown_branch and shown_branch.commit else ""
 
+    async def is_protected(self, branch: str) -> bool:
+        """Return whether ``branch`` has any rule. Only administrators can read all of them."""
+        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
+        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        return shown_branch is not None and shown_branch.protected
+
     async def fetch_parents(self, commit: str) -> list[str] | None:
         """Fetch the ids of the parents of ``commit``. Return ``None`` if GitHub does not show it."""
         call = tree.build_newest_commit_call(self.installation, self.name, commit)

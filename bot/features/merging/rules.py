@@ -61,17 +61,22 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
-    """Merge a waiting pull request, mark it as ready or take its pin commit, or else record how it ended."""
+    """Merge a waiting pull request, mark it as ready or take its new head, or else record how it ended."""
     pinned = find_pinned_pull(due.item, due.at, due.pull, state)
     if pinned is None or pinned.stage is not MergeStage.WAITING:
         return EMPTY_DECISION
-    if due.pin_commit:
-        return Decision((MergeHeadMoved(due.item, due.pull, due.pin_commit),))
+    if due.new_head:
+        return Decision((MergeHeadMoved(due.item, due.pull, due.new_head, due.merges_base),))
     if due.stage is MergeStage.WAITING:
         is_new_base = due.base_commit not in ("", pinned.judged_base)
         cleared = (MergeCleared(due.item, due.pull, due.base_commit),) if is_new_base else ()
         return Decision(
-            cleared, (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),)
+            cleared,
+            (
+                MergePull(
+                    due.pull, due.item, due.at, due.is_draft, due.judged_at, is_behind=due.is_behind
+                ),
+            ),
         )
     return Decision((MergeEnded(due.item, due.pull, due.stage, due.note, due.merge_commit),))
 

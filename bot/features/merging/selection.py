@@ -114,7 +114,7 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     refused = {
         pull: LeftOut(pull, OmissionReason.OUTSIDER)
         for pull in own_pulls
-        if _is_by_outsider(pull, state)
+        if is_by_outsider(pull, state)
     }
     for pull in own_pulls:
         if list_dropped_issues(pull, state):
@@ -132,7 +132,7 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     return MergePreview(replace(order, free=free, stopped=stopped), alone)
 
 
-def _is_by_outsider(pull: IssueId, state: State) -> bool:
+def is_by_outsider(pull: IssueId, state: State) -> bool:
     """Return whether the author of ``pull`` is a bot, or lacked write rights when they last stated a link in it."""
     author = state.items[pull].author
     proofs = (

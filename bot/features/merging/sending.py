@@ -1,4 +1,4 @@
-"""Sends the call that merges a pull request or marks it as ready, and reads GitHub's answer.
+"""Sends the call that merges a pull request, marks it as ready or updates its branch, and reads GitHub's answer.
 
 https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
 """
@@ -62,6 +62,18 @@ async def send_mark_ready(task: WriteTask, node_id: str) -> WriteResult:
     if response.reason.startswith(GRAPHQL_ERROR_MESSAGE):
         return _try_again_or_stop(task, 200, response)
     return postpone_or_give_up(task, response)
+
+
+async def send_branch_update(task: WriteTask, call: Call) -> WriteResult:
+    """Ask GitHub to merge the base into a branch. It does so later, and only once for the expected head."""
+    response = await send_and_classify(task, call)
+    if isinstance(response, CallSuccess):
+        return WritePerformed(response.status, request_id=response.request_id)
+    if isinstance(response, RetryLater):
+        return postpone_or_give_up(task, response)
+    if response.status == 422:  # The next try sees a new head or a conflict, if that was the cause.
+        return _try_again_or_stop(task, 422, response)
+    return _stop_for_refusal(response.status, response.reason)
 
 
 async def send_merge(task: WriteTask, call: Call) -> WriteResult:

@@ -1,4 +1,4 @@
-"""Words whether ecos tests the merge of a pull request, and whether it did."""
+"""Words whether ecos tests the merge of a pull request and updates its branch."""
 
 from bot.state.feature_tables.merge_tests import MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
@@ -15,6 +15,11 @@ def announce_test(plan: MergeTestPlan, language: Language) -> Markdown:
     if plan.untested:
         return _TEXTS[language].untested_announced(why=plan.untested.value)
     return _TEXTS[language].test_announced(profile=plan.profile) if plan.profile else Markdown("")
+
+
+def announce_update(pinned: PinnedPull, language: Language) -> Markdown:
+    """Return the sentence that announces a merge of the base into the branch, if the request covers one."""
+    return _TEXTS[language].update_announced() if pinned.may_update else Markdown("")
 
 
 def explain_untested_merge(pinned: PinnedPull, state: State, language: Language) -> Markdown | None:

@@ -2,13 +2,19 @@
 
 from collections.abc import Sequence
 
+from bot.features.merging.selection import is_by_outsider
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
-from bot.state.feature_tables.merges import MergeTestPlan, UntestedReason
+from bot.state.feature_tables.merges import (
+    MergeStage,
+    MergeTestPlan,
+    UntestedReason,
+    find_merge_request,
+)
 from bot.state.feature_tables.pull_tests import get_pull_tests
-from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.repairs import get_repair_state, is_open_same_repo_pull
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -37,6 +43,17 @@ def plan_merge_test(
         if offer.covers(repository):
             return MergeTestPlan(offer.profile)
     return MergeTestPlan(untested=UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER)
+
+
+def preview_merge_test(pull: IssueId, state: State) -> MergeTestPlan:
+    """Return the plan of the request that waits to merge ``pull``, or else the one that a new request would get."""
+    match find_merge_request(pull, state):
+        case request, pinned if pinned.stage is MergeStage.WAITING:
+            is_waived = request.despite_checks or pinned.despite_checks
+            return MergeTestPlan() if is_waived else pinned.test_plan
+        case _:
+            is_trusted = is_open_same_repo_pull(pull, state) and not is_by_outsider(pull, state)
+            return plan_merge_test(pull, state, is_trusted=is_trusted)
 
 
 def _may_test(profile: str, pull: IssueId, state: State) -> bool:

@@ -10,7 +10,7 @@ from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle
-from bot.features.merging.tested_texts import announce_test, explain_untested_merge
+from bot.features.merging.tested_texts import announce_test, announce_update, explain_untested_merge
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -241,6 +241,7 @@ def _announce_steps(pinned: PinnedPull, audience: Audience) -> Markdown:
     sentences = (
         None if pinned.despite_checks else announce_test(pinned.test_plan, language),
         announce_pins(pinned.pins, audience, language),
+        announce_update(pinned, language),
     )
     return Markdown(" ").join(filter(None, sentences))
 
@@ -345,7 +346,7 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         facts.MergeHeadMoved,
         lambda fact, log: (
-            f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, which only moves pins"
+            f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, as announced"
         ),
     ),
     LogDescription(

@@ -2,14 +2,16 @@
 
 from collections import defaultdict
 
+from bot.features.merging.base_merge import merges_only_base
 from bot.features.merging.candidate import (
     WAIT,
+    AnnouncedCommit,
     Hold,
     MarkReady,
     MergeCandidate,
     Merged,
-    PinCommit,
     ReadyToMerge,
+    UpdateBranch,
     Verdict,
 )
 from bot.features.merging.check_reports import PullChecks, fetch_pull_checks
@@ -97,9 +99,10 @@ async def _judge_pull(
     if remote is None or remote_pull is None or pinned.pull not in state.items:
         return Hold(MergeStage.CLOSED)
     change = _find_change_since_request(pinned, remote_pull)
-    new_head = remote_pull.head_commit
-    if change == Hold(MergeStage.NEW_COMMIT) and await _is_announced(new_head, candidate, remote):
-        return PinCommit(new_head)
+    if change == Hold(MergeStage.NEW_COMMIT) and (
+        announced := await _find_announced_commit(remote_pull.head_commit, candidate, remote)
+    ):
+        return announced
     if ending := change or await _find_reason_to_stop(candidate, send):
         return ending
     if list_dropped_issues(pinned.pull, state) and (
@@ -137,6 +140,8 @@ async def _judge_pull(
         return hold
     if verdict := await _judge_pins(candidate, send):
         return verdict
+    if update := _find_update(pinned, remote_pull):
+        return update
     checks = await fetch_pull_checks(remote_pull, remote)
     if verdict := find_check_hold(candidate, remote_pull, checks):
         return verdict
@@ -174,7 +179,9 @@ async def _take_last_look(
     remote_pull = await remote.fetch_pull(pinned.pull.number)
     if remote_pull is None:
         return Hold(MergeStage.CLOSED)
-    change = _find_change_since_request(pinned, remote_pull)
+    if remote_pull.head_commit != pinned.head and pinned.may_update:
+        return WAIT  # GitHub may have been slow with an update. The next look checks that commit.
+    change = _find_change_since_request(pinned, remote_pull) or _find_update(pinned, remote_pull)
     if verdict := change or judge_merge_state(candidate, remote_pull, checks):
         return verdict
     if hold := await judge_dropped_work(pinned.pull, candidate.audience.state, remote.send):
@@ -198,7 +205,25 @@ def _find_change_since_request(
     return Hold(MergeStage.CONFLICT) if remote_pull.mergeable is False else None
 
 
-async def _is_announced(commit: str, candidate: MergeCandidate, remote: RemoteRepository) -> bool:
+async def _find_announced_commit(
+    commit: str, candidate: MergeCandidate, remote: RemoteRepository
+) -> AnnouncedCommit | None:
+    """Return the step that covers the new head ``commit``, if it has only what the requester was told of."""
+    pinned = candidate.pinned
+    if await _is_announced_pin(commit, candidate, remote):
+        return AnnouncedCommit(commit)
+    if pinned.may_update and await merges_only_base(remote, pinned.head, commit, pinned.base):
+        return AnnouncedCommit(commit, merges_base=True)
+    return None
+
+
+def _find_update(pinned: PinnedPull, remote_pull: MergeablePull) -> UpdateBranch | None:
+    return UpdateBranch() if pinned.may_update and remote_pull.mergeable_state == "behind" else None
+
+
+async def _is_announced_pin(
+    commit: str, candidate: MergeCandidate, remote: RemoteRepository
+) -> bool:
     """Return whether a runner made and tested ``commit`` to move the pins that the requester was told of.
 
     The runner's word is not enough, since it may have an agent's token. So ecos reads the diff itself.

@@ -2,12 +2,13 @@
 
 from bot.errors import Outage
 from bot.features.merging.candidate import (
+    AnnouncedCommit,
     Hold,
     MarkReady,
     MergeCandidate,
     Merged,
-    PinCommit,
     ReadyToMerge,
+    UpdateBranch,
     Verdict,
 )
 from bot.features.merging.facts import (
@@ -131,8 +132,10 @@ def _add_verdict(step: MergeStepDue, verdict: Verdict, now: Instant) -> MergeSte
             return replace(step, stage=stage, note=note)
         case Merged(commit):
             return replace(step, stage=MergeStage.MERGED, merge_commit=commit)
-        case PinCommit(commit):
-            return replace(step, pin_commit=commit)
+        case AnnouncedCommit(commit, merges_base):
+            return replace(step, new_head=commit, merges_base=merges_base)
+        case UpdateBranch():
+            return replace(step, is_behind=True, judged_at=now)
         case MarkReady():
             return replace(step, is_draft=True, judged_at=now)
         case ReadyToMerge(base_commit):

@@ -10,12 +10,13 @@ from functools import partial
 
 from bot.errors import Outage
 from bot.features.merging.candidate import (
+    AnnouncedCommit,
     Hold,
     MarkReady,
     MergeCandidate,
     Merged,
-    PinCommit,
     ReadyToMerge,
+    UpdateBranch,
 )
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.landings.facts import store_landing
@@ -24,6 +25,7 @@ from bot.features.merging.sending import (
     NOTHING_SENT,
     MergeOutcome,
     finish_with,
+    send_branch_update,
     send_mark_ready,
     send_merge,
 )
@@ -74,6 +76,8 @@ class MergePull(Action):
     """The time of that request."""
     is_draft: bool = False
     judged_at: Instant = Instant(0)
+    is_behind: bool = False
+    """Whether only its base is to be merged into its branch."""
 
 
 def list_pending_merges(state: State) -> list[MergePull]:
@@ -131,14 +135,13 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=verdict.commit))
     if isinstance(verdict, Hold) and not verdict.is_wait:
         return finish_with(MergeOutcome(verdict.stage, verdict.note))
-    if isinstance(verdict, PinCommit):  # The watcher takes that step first.
+    if isinstance(verdict, AnnouncedCommit):  # The watcher takes that step first.
         return NOTHING_SENT
     if action.is_draft and verdict != MarkReady():
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)
-    if send_step is None or not (
-        action.is_draft or verdict == ReadyToMerge(candidate.pinned.judged_base)
-    ):
+    expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
+    if send_step is None or not (action.is_draft or verdict == expected):
         return NOTHING_SENT
     if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
         return NOTHING_SENT
@@ -148,7 +151,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
 async def _prepare_step(
     action: MergePull, candidate: MergeCandidate, remote: RemoteRepository
 ) -> Callable[[WriteTask], Awaitable[WriteResult]] | None:
-    """Return the function that merges the pull request or marks it as ready.
+    """Return the function that merges the pull request, marks it as ready or updates its branch.
 
     Return ``None`` if the pull request is gone. Raises Outage.
     """
@@ -159,6 +162,10 @@ async def _prepare_step(
         return None
     if action.is_draft:
         return partial(send_mark_ready, node_id=remote_pull.node_id)
+    if action.is_behind:
+        path = f"{build_repository_path(remote.name)}/pulls/{number}/update-branch"
+        update = Call(remote.installation, "PUT", path, body={"expected_head_sha": pinned.head})
+        return partial(send_branch_update, call=update)
     body = {"sha": pinned.head, "merge_method": await remote.choose_merge_method(pinned.base)}
     if body["merge_method"] == "squash":  # By default, GitHub takes the messages of the commits.
         body["commit_title"] = f"{remote_pull.title} (#{number})"
@@ -197,7 +204,7 @@ def _record_outcome(
         )
         store_pinned_pull(branch, action.asked, ended, index)
         store_landing(branch, ended, index, now)
-    elif action.is_draft and done.status:  # Without a status, it is still a draft.
+    elif (action.is_draft or action.is_behind) and done.status:  # Without one, nothing was sent.
         store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
 
 
@@ -212,6 +219,8 @@ def _record_refusal(branch: State, action: MergePull, reason: str, index: Index)
 
 def _describe_action(action: MergePull, log: LogFormatter) -> str:
     pull = log.format_item(action.item)
+    if action.is_behind:
+        return f"update the branch of {pull}"
     return f"mark {pull} as ready for review" if action.is_draft else f"merge {pull}"
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.merging.facts import MergeStepDue, find_pinned_pull
 from bot.features.runs.joint_rules import build_retest_request
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -89,6 +90,10 @@ def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
             return Decision((UndeliveredResultChanged(issue, result), TerminalCommandAnswered(())))
         case AnnouncedPushFound(issue, pull) if found := UNDELIVERED_RESULTS.of(state).get(issue):
             return Decision(tuple(deliver_result(issue, pull, found, state)))
+        case MergeStepDue(item, at, pull, merges_base=True) if pinned := find_pinned_pull(
+            item, at, pull, state
+        ):
+            return Decision(tuple(_keep_requests_open(pull, pinned.head, inbound.new_head, state)))
         case _:
             return EMPTY_DECISION
 
@@ -107,20 +112,20 @@ def _decide_pin_report(call: PinsCalled, situation: Situation) -> Iterator[Fact]
     pull = call.item
     if call.result:
         yield CommitTested(pull, call.result)
-        yield from _keep_requests_open(pull, call.result, situation.known)
+        yield from _keep_requests_open(
+            pull, call.result.moved_from, call.result.commit, situation.known
+        )
     if call.obstacle:
         yield PinsHeldUp(pull, call.obstacle)
     if call.obstacle and call.obstacle.stage is PinStage.FAILS:
         yield build_retest_request(pull, str(call.obstacle.at), situation.known, situation.now)
 
 
-def _keep_requests_open(pull: IssueId, result: CommitResult, state: State) -> Iterator[Fact]:
-    """Yield the fact that keeps a commit which moves pins from counting as the answer to a request for changes."""
+def _keep_requests_open(pull: IssueId, parent: str, commit: str, state: State) -> Iterator[Fact]:
+    """Yield the fact that keeps a moved pin or a merge of the base from answering a request for changes."""
     repair = get_repair_state(pull, state)
     requests = tuple(
-        replace(request, heads=(*request.heads, result.commit))
-        if result.moved_from in request.heads
-        else request
+        replace(request, heads=(*request.heads, commit)) if parent in request.heads else request
         for request in repair.requests
     )
     if requests != repair.requests:
@@ -130,7 +135,9 @@ def _keep_requests_open(pull: IssueId, result: CommitResult, state: State) -> It
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PinsCalled | PushAnnounced | AnnouncedPushFound):
         yield make_item_key(inbound.item)
-    if isinstance(inbound, AnnouncedPushFound):
+    if isinstance(inbound, AnnouncedPushFound) or (
+        isinstance(inbound, MergeStepDue) and inbound.merges_base
+    ):
         yield make_item_key(inbound.pull)
 
 

@@ -216,6 +216,10 @@ ROUTES = (
         "PUT", _P + "/merge", pulls.merge, _FILES_WRITE, creates=True, act=acts.MergePull,
         takes="commit_message commit_title merge_method sha",
     ),
+    Route(
+        "PUT", _P + "/update-branch", pulls.update_branch, _FILES_WRITE, creates=True, act=acts.Push,
+        takes="expected_head_sha",
+    ),
     Route("GET", _R + "/contents/{path}", files.show_contents, _FILES, takes="ref"),
     Route("GET", _R + "/commits", commits.list_commits, _FILES, takes="sha"),
     Route("GET", _R + "/compare/{basehead}", commits.compare, _FILES),

@@ -137,17 +137,13 @@ def test_pull_request_without_checks_merges_only_in_a_repository_without_ci():
     assert "has not come: `build`" in desk.read_thread()
 
 
-@pytest.mark.parametrize("stage", ["protected", "behind"])
-def test_merge_with_an_admin_token_does_not_bypass_branch_protection(stage):
+def test_merge_with_an_admin_token_does_not_bypass_branch_protection():
     desk = MergeHarness(polls=True, store=build_store(admins_pass=True, is_strict=True))
     repo = parse_issue_name(FIRST).repo
-    if stage == "behind":
-        desk.act(acts.WriteFile("anna", repo, "other.py", "1"))
-    else:
-        desk.act(acts.RequireCheck("anna", repo, "review"))
+    desk.act(acts.RequireCheck("anna", repo, "review"))
     desk.end_checks()
     desk.merge(despite_checks=True)
-    assert desk.list_stages() == [stage, "dependency", "dependency"]
+    assert desk.list_stages() == ["protected", "dependency", "dependency"]
 
 
 @pytest.mark.parametrize("draft", [False, True])

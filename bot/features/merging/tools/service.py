@@ -4,7 +4,7 @@ The terminal and the dashboard share this module. Its coroutines raise Outage.
 """
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from bot.api.caller import Caller
@@ -30,7 +30,7 @@ from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
-from bot.features.merging.tested_texts import announce_test
+from bot.features.merging.tested_texts import announce_test, announce_update
 from bot.features.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
@@ -43,7 +43,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.ci_runs import (
     CheckFailureCause,
@@ -176,6 +176,7 @@ def describe_merge(
         replace(
             _make_row(pinned, audience),
             pins=str(announce_pins(pinned.pins, audience, language)),
+            branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, language)),
         )
         for pinned in apply_named_releases(
@@ -215,10 +216,11 @@ async def request_merge(
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
     listing = await fetch_merge_listing(item, audience, send)
+    offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
         for pinned in apply_named_releases(
-            listing.pin_pulls(state, arguments.offers), arguments.releases, state
+            listing.pin_pulls(state, offers), arguments.releases, state
         )
     }
     if changed := [shown.item for shown in arguments.pulls if shown not in current]:
@@ -232,6 +234,14 @@ async def request_merge(
     pulls = waive_checks(pulls, waived)
     request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks)
     await calls.submit_and_await_decision(MergeCalled(item, request))
+
+
+def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:
+    """Yield the tests that the list has announced. They hold even if their runner has stopped since."""
+    for shown in pulls:
+        if shown.tester:
+            repository = shown.item.partition("#")[0].casefold()
+            yield MergeTestOffer(shown.tester, (RepositoryPattern(repository, has_tests=True),))
 
 
 async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:

@@ -22,7 +22,7 @@ from bot.lab.sandbox.model.commits import (
     tip_of,
 )
 from bot.lab.sandbox.model.git import Signature
-from bot.lab.sandbox.model.merging import check_merge_method, check_mergeable
+from bot.lab.sandbox.model.merging import check_merge_method, check_mergeable, conflicts
 from bot.lab.sandbox.model.records import Commit, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid
 from bot.lab.sandbox.model.store import Store
@@ -174,6 +174,33 @@ def rebase(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Cha
     moved = replace(item, branch=replace(branch, base=base))
     return push(
         store.with_issue(moved), by, moved, now, {**theirs, **brought(store, item), **files}
+    )
+
+
+def merge_base_into_branch(store: Store, by: By, item: Issue, now: Instant) -> Change:
+    """Add a merge of the base to the branch of a pull request. Raises Refusal(422)."""
+    repo = item.at.repo
+    branch = branch_of(item)
+    name = branch.ref.name
+    base = tip_of(store, Ref(repo, branch.into)) or branch.base
+    if base == branch.base:
+        raise Refusal(422, "There are no new commits on the base branch.")
+    conflict = Refusal(422, "merge conflict between base and head")
+    if conflicts(store, branch):
+        raise conflict
+    stamp = Stamp(by.user, now)
+    message = f"Merge branch '{branch.into}' into {name}"
+    if store.git is None:
+        draft = Draft(repo, base, name, f"{branch.head}/{base}", brought(store, item), message)
+        made = commit(store, stamp, draft)[1]
+    else:
+        signed = Signature(store.users[by.user].login, now, message)
+        if (sha := store.git.merge(repo, base, branch.head, signed, (branch.head, base))) is None:
+            raise conflict
+        made = Commit(sha, base, repo, name, store.git, message, stamp)
+    made = replace(made, parent=branch.head, merges=base, pull=item.at)
+    return receive(
+        replace(store, commits=store.commits.set(made.sha, made)), stamp, branch.ref, made.sha
     )
 
 

@@ -2,7 +2,7 @@
 
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import AsUser
-from bot.lab.sandbox.changes.code import MergeOptions, merge_pull
+from bot.lab.sandbox.changes.code import MergeOptions, merge_base_into_branch, merge_pull
 from bot.lab.sandbox.endpoints.issues import pull_at
 from bot.lab.sandbox.model.commits import found, tip_of
 from bot.lab.sandbox.model.merging import (
@@ -88,6 +88,18 @@ def merge(call: Call) -> Outcome:
     )
 
 
+def update_branch(call: Call) -> Outcome:
+    """Merge the base into the branch. GitHub does that a moment after its answer, and the sandbox at once."""
+    pull = pull_at(call)
+    if not pull.open:
+        raise invalid("PullRequest", "state")
+    if call.body.get("expected_head_sha") not in (None, branch_of(pull).head):
+        raise Refusal(422, "expected head sha didn't match current head ref.")
+    made = merge_base_into_branch(call.store, call.by, pull, call.now)
+    url = f"{web_url(call.store, call.repo)}/pull/{pull.at.number}"
+    return changed(made, 202, {"message": "Updating pull request branch.", "url": url})
+
+
 def _has_branch_protection(call: Call) -> bool:
     """Return whether the branch in the path has a protection rule. A ruleset is none."""
     repo = call.repo
@@ -103,7 +115,10 @@ def show_branch(call: Call) -> Outcome:
         raise Refusal(404, "Branch not found")
     has_protection = _has_branch_protection(call)
     has_ruleset = name == repo.default_branch and bool(
-        required_in(store, repo.id) or repo.needs_linear_history or repo.updaters is not None
+        required_in(store, repo.id)
+        or repo.is_strict
+        or repo.needs_linear_history
+        or repo.updaters is not None
     )
     url = f"{api_url(store, repo)}/branches/{name}"
     branch = {
@@ -168,7 +183,7 @@ def list_rules(call: Call) -> Outcome:
         "type": "required_status_checks",
         **ruleset,
         "parameters": {
-            "strict_required_status_checks_policy": False,
+            "strict_required_status_checks_policy": call.repo.is_strict,
             "do_not_enforce_on_create": False,
             "required_status_checks": [
                 {"context": one.check} | ({} if one.app is None else {"integration_id": one.app})

@@ -1,0 +1,261 @@
+"""Right before a merge, a runner tests its result with real git, unless the same files have passed already."""
+
+import asyncio
+import dataclasses
+
+import pytest
+from msgspec.structs import replace
+
+from bot.errors import Misconfigured, UserMistake
+from bot.features.merging.arguments import ListMerge
+from bot.features.merging.operations import LIST_OPERATION
+from bot.features.runs import arguments as runs
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.merge_test_arguments import (
+    OfferMergeTests,
+    PullHead,
+    ReportedFiles,
+    ReportMergeTest,
+)
+from bot.features.runs.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
+from bot.lab.runs.lab import PROFILE
+from bot.lab.runs.scripts import Step
+from bot.record.merge_tests import MergeTestOffer
+from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps
+from bot.runner.merge_tests import run_merge_test
+from bot.runner.slots import AgentRunner
+from tests.runner.merge_tests_harness import RENAMED, open_morning
+from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN
+from tests.toolchains.kits.submodules import SubmoduleKit
+
+pytestmark = pytest.mark.anyio
+CALL = {"call.sh": "height\n"}
+
+
+@pytest.fixture
+async def morning(tmp_path):
+    async with open_morning(tmp_path) as opened:
+        yield opened
+
+
+@pytest.mark.parametrize("method", ["squash", pytest.param("merge", marks=pytest.mark.long)])
+async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_runner(
+    tmp_path, method
+):
+    async with open_morning(tmp_path, merge_methods=(method,)) as morning:
+        await morning.run_once()
+
+        listed = await morning.request_merge()
+        await morning.skip_minutes(3)
+
+        assert [row.tester for row in listed.pulls] == [PROFILE, PROFILE]
+        assert morning.is_merged(APP_PULL)
+        assert morning.kit.count_test_runs() == 2
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("moved", ["library's base", "library's branch", "base", "branch"])
+async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(
+    morning, moved
+):
+    await morning.run_once()
+    repository, pull = ("api", LIBRARY_PULL) if "library" in moved else ("web", APP_PULL)
+    branch = "main" if "base" in moved else morning.get_branch(pull).ref.name
+    await morning.push(repository, RENAMED, branch)
+
+    await morning.merge()
+
+    assert not morning.is_merged(APP_PULL)
+    assert not morning.is_merged(LIBRARY_PULL)
+    assert f"ecos run logs '{APP_PULL}'" in morning.lab.comments(PLAN)[-1]
+    assert "not found" in morning.machine.parts.folder.get_issue_files(APP_PULL).log.read_text()
+    morning.lab.scripts.set(APP_ISSUE, Step(write={"show.sh": ". ../api/a.sh; level\n"}))
+    assert await morning.run_once() == ["pull-request"]
+    assert "not found" in morning.read_prompts()[-1]
+    assert await morning.merge() == ["merged", "merged"]
+
+
+@pytest.mark.long
+async def test_harmless_commit_on_the_librarys_base_costs_one_test_for_each_pull_request(morning):
+    await morning.run_once()
+    await morning.push("api", {"notes": ""})
+    head = morning.get_branch(LIBRARY_PULL).head
+
+    assert await morning.merge() == ["merged", "merged"]
+
+    assert morning.kit.count_test_runs() == 4
+    assert morning.get_branch(LIBRARY_PULL).head == head
+
+
+async def test_of_two_pull_requests_that_conflict_in_meaning_only_one_is_merged(morning):
+    for files in (RENAMED, CALL):
+        await morning.open_by_hand(files, f"Part-Of: {PLAN}")
+
+    assert sorted(await morning.merge()) == ["checks-failed", "merged"]
+
+    await morning.check_fresh_clone("api")
+
+
+@pytest.mark.long
+async def test_dependent_in_the_same_repository_is_tested_on_top_of_its_dependency(morning):
+    first = await morning.open_by_hand(RENAMED, f"Part-Of: {PLAN}")
+    await morning.open_by_hand({"call.sh": "level\n"}, f"Part-Of: {PLAN}\nDepends-On: {first}")
+
+    assert await morning.merge() == ["merged", "merged"]
+
+
+@pytest.mark.long
+async def test_dependent_that_conflicts_with_its_dependency_stops_before_any_merge(morning):
+    first = await morning.open_by_hand(RENAMED, f"Part-Of: {PLAN}")
+    await morning.open_by_hand({"a.sh": ":\n"}, f"Part-Of: {PLAN}\nDepends-On: {first}")
+
+    assert "merged" not in await morning.merge()
+
+    assert "conflict" in morning.lab.comments(PLAN)[-1]
+
+
+@pytest.mark.long
+async def test_commit_that_moves_a_pin_is_tested_with_a_base_that_has_moved_meanwhile(tmp_path):
+    async with open_morning(tmp_path, SubmoduleKit) as morning:
+        guard = ("sh", "-c", "[ ! -e whole ] || ! grep half test.py")
+        morning.machine.configure(test=(*morning.kit.test, guard))
+        await morning.run_once()
+        await morning.request_merge()
+        await morning.skip_minutes(2)
+        assert morning.is_merged(LIBRARY_PULL), "nothing had moved"
+        await morning.push("web", {"whole": ""})
+
+        assert await morning.finish_merge() == ["merged", "checks-failed"]
+
+
+@pytest.mark.long
+async def test_moved_library_stands_in_for_its_pin_in_the_test_before_its_merge(tmp_path):
+    async with open_morning(tmp_path, SubmoduleKit) as morning:
+        await morning.run_once()
+        await morning.push("api", {"notes": ""})
+
+        assert await morning.merge() == ["merged", "merged"]
+
+        await morning.check_fresh_clone("web")
+
+
+@pytest.mark.parametrize(
+    ("test", "reason"),
+    [
+        ((("false",),), "its base fails the tests too"),
+        pytest.param((), "the runner has no test command", marks=pytest.mark.long),
+    ],
+)
+async def test_merge_that_turns_out_to_be_untestable_goes_on_and_says_why(morning, test, reason):
+    pull = await morning.open_by_hand(CALL)
+    morning.machine.configure(test=test)
+
+    assert await morning.merge(pull) == ["merged"]
+
+    assert reason in (await morning.find_request_row(pull, pull)).note
+    assert reason in morning.lab.comments(pull)[-1]
+
+
+async def test_merge_waits_while_the_packages_cannot_be_installed(morning, tmp_path):
+    pull = await morning.open_by_hand(CALL)
+    installer = tmp_path / "npm"
+    morning.machine.configure(setup=((str(installer), "ci"),))
+    await morning.request_merge(pull)
+    for exit_code in (1, 0):  # At first, the program is missing.
+        await morning.do_chores()
+        await morning.skip_minutes(1)
+        assert "tries again by itself" in (await morning.find_request_row(pull, pull)).note
+        installer.write_text(f"#!/bin/sh\nexit {exit_code}\n")
+        installer.chmod(0o755)
+
+    assert await morning.finish_merge(pull) == ["merged"]
+
+
+async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_reports_nothing(morning):
+    fork = morning.lab.issue(await morning.open_by_hand(RENAMED, fork=True))
+    pull = await morning.open_by_hand(CALL)
+    await morning.request_merge(pull)
+    await morning.skip_minutes(1)
+    parts = morning.machine.parts
+    [job] = (await parts.bot.call(CHORES, ListChores())).merge_tests
+
+    for number in (fork.at.number, job.number):
+        head = PullHead(fork.at.repo, number, fork.branch.head)
+        await run_merge_test(parts, replace(job, heads=(head,)))
+    assert morning.kit.count_test_runs() == 0
+
+    token = (await morning.machine.claim_issue("true")).job.issue_token
+    files = ReportedFiles(fork.at.repo, (job.heads[0].commit,))
+    with pytest.raises((Misconfigured, UserMistake), match="token"):
+        await parts.bot.call(
+            REPORT_MERGE_TEST, ReportMergeTest(PROFILE, pull, job.order, "passed", files), token
+        )
+
+
+@pytest.mark.long
+async def test_runner_that_waits_for_work_tests_merges_until_it_is_stopped(morning):
+    bot = morning.machine.parts.bot
+    await bot.call(OFFER_MERGE_TESTS, OfferMergeTests(PROFILE, "up"))
+    first = await morning.open_by_hand(CALL)
+    second = await morning.open_by_hand(RENAMED)
+    runner = AgentRunner(morning.machine.parts, runs.Next(PROFILE, "laptop", issue=APP_ISSUE))
+    running = asyncio.create_task(runner.run())
+    while not (await bot.call(LIST_OPERATION, ListMerge(first))).pulls[0].tester:
+        await morning.lab.stage.rest()
+
+    await morning.request_merge(first)
+    await morning.skip_time_until(lambda: morning.is_merged(first))
+    runner.stop()
+    await running
+
+    assert morning.kit.count_test_runs() == 1
+    assert "no runner" in (await bot.call(LIST_OPERATION, ListMerge(second))).pulls[0].test
+
+
+@pytest.mark.parametrize("general", [(), (("make",),)])
+def test_offer_covers_exactly_the_repositories_that_have_a_test_command(general):
+    tested = RepositorySteps(test=(("make",),))
+    untested = RepositorySteps(test=())
+    unset = RepositorySteps()
+    repositories = {"a/x1": tested, "a/*": tested, "a/x*": untested, "a/y*": unset, "a/z": unset}
+    accepted = {"a/x2": tested, "b/c": tested}
+    profile = AgentLaunchProfile(
+        PROFILE, test=general, repositories=repositories, accepted=accepted
+    )
+
+    offer = MergeTestOffer(PROFILE, profile.list_test_patterns())
+
+    for name in ("A/X1", "a/x2", "a/x3", "a/y", "a/z", "b/c", "b/d"):
+        assert offer.covers(name) == bool(profile.test_commands_for(name)), name
+
+
+@pytest.mark.long
+async def test_list_says_that_tests_which_need_the_agents_workspace_cannot_run(morning):
+    await morning.push("api", {".gitignore": "installed\n"})
+    await morning.machine.run_once("touch installed work", "test -e installed", issue="shop/api#2")
+
+    listed = await morning.request_merge(LIBRARY_PULL)
+
+    assert "need the agent's workspace" in listed.pulls[0].test
+    assert await morning.finish_merge(LIBRARY_PULL) == ["merged"]
+
+
+@pytest.mark.long
+async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp_path):
+    async with open_morning(tmp_path, SubmoduleKit) as morning:
+        world = morning.lab.stage.world
+        repositories = world.store.repositories
+        strict = {
+            key: dataclasses.replace(repo, is_strict=True) for key, repo in repositories.items()
+        }
+        world.store = dataclasses.replace(world.store, repositories=repositories.update(strict))
+        await morning.run_once()
+        for repository in ("api", "web"):
+            await morning.push(repository, {"notes": ""})
+
+        assert await morning.merge() == ["merged", "merged"]
+
+        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith(
+            "Merge branch"
+        )
+        await morning.check_fresh_clone("web")
