@@ -113,10 +113,15 @@ class _RevertRun:
         head = self._head
         issue = self._job.issue
         unnamed = set(self._job.joined_issues)
-        for commit in await read_branch_commits(self._clone.git, head.commit, head.base.commit):
+        commits = await read_branch_commits(self._clone.git, head.commit, head.base.commit)
+        for commit in commits:
             unnamed.difference_update(commit.list_issues(), commit.list_issues(DROP_TRAILER))
         is_shared = any(unnamed or commit.list_issues() != [issue] for commit in own_commits)
-        if is_shared or issue in unnamed:
+        # Another commit may have brought the work back after its revert.
+        is_in_files = issue in self._job.joined_issues and self._job.read_head == head.commit
+        is_just_reverted = any(issue in commit.list_issues(DROP_TRAILER) for commit in commits[-1:])
+        is_back = is_in_files and not (own_commits or is_just_reverted)
+        if is_shared or is_back or issue in unnamed:
             raise ContentRefused(
                 f"The work of #{issue} has no commits of its own. Take it out yourself, "
                 f"with a commit whose message ends in the line `{DROP_TRAILER}: {issue}`."

@@ -25,6 +25,7 @@ from bot.features.plan_lines.facts import EditLines
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.rollup.pin import PinEnd, PinPlan
 from bot.features.runs.comment.feature import RUN_COMMENT
+from bot.features.runs.drops.closing import CloseDropped
 from bot.features.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.github.port import Call
 from bot.github.writes import marker
@@ -486,6 +487,13 @@ CASES = {
         (Close, None),
         "PATCH",
         lambda s: planned(s, Close(s.item, s.now), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "a dropped issue": Case(
+        (CloseDropped, None),
+        "PATCH",
+        lambda s: planned(s, CloseDropped(s.item, s.item), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),

@@ -117,6 +117,11 @@ async def test_drop_adds_one_revert_mends_the_description_and_leaves_the_rest_to
     assert await list_mergeable(machine) == ["shop/api#4"]
     assert (await machine.parts.bot.call(DROP, DropIssue(table, confirm=True))).is_dropped
 
+    await push_by_hand(lab, get_branch(lab, index), {"issue-1.txt": f"{table}\n"})
+    await lab.until(lambda: lab.issue(table).at in JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state))
+    assert await list_mergeable(machine) == []
+    assert await drop(machine, table) == "fault"
+
 
 async def test_revert_that_brings_back_a_key_or_changes_a_workflow_is_not_pushed(machine):
     lab = machine.lab

@@ -59,6 +59,8 @@ class RevertJob(Chore, frozen=True, kw_only=True):
     language: str
     joined_issues: tuple[int, ...]
     """The issues whose work the bot takes to be in the pull request."""
+    read_head: str
+    """The commit in whose files the bot last looked for the work of those issues."""
     asked_at: int
     """When a person last asked for the drop."""
 

@@ -1,18 +1,11 @@
 """Closes a dropped issue as not planned, and then the pull requests that have no other work."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from bot.github.port import Call
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.single_call import send_planned_call, skip_if_no_call_planned
 from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
@@ -58,24 +51,22 @@ def _list_items_to_close(issue: IssueId, state: State) -> tuple[IssueId, ...]:
     return issue, *DROPS.of(state)[issue].pulls_to_close
 
 
-def _attach_close_call(task: WriteTask, action: CloseDropped, audience: Audience) -> WriteTask:
-    """Return ``task`` with the call that closes the item, unless it is dropped, or the issue was reopened."""
-    state = audience.state
-    if action.issue not in DROPS.of(state) or is_dropped(action.item, state):
-        return task
+def _is_still_due(action: CloseDropped, audience: Audience) -> bool:
+    return action.issue in DROPS.of(audience.state) and not is_dropped(action.item, audience.state)
+
+
+def _build_close_call(task: WriteTask) -> Call:
+    action = task.action
+    assert isinstance(action, CloseDropped), "no other action is written here"
     body = {"state": "closed"}
     if action.item == action.issue:
         body["state_reason"] = "not_planned"
-    return replace(task, plan=Call(task.installation, "PATCH", build_thread_path(task), body=body))
+    return Call(task.installation, "PATCH", build_thread_path(task), body=body)
 
 
-WRITE_KIND = WriteKind(
-    action=CloseDropped,
-    target=make_item_target("state"),
-    urgency=WritePriority.GATE,
-    late_duplicate=LateWriteHarm.NONE,
-    perform=send_planned_call,
-    describe=lambda action, log: f"close the dropped {log.format_item(action.item)}",
-    worded=_attach_close_call,
-    idle=lambda task, _: skip_if_no_call_planned(task),
+WRITE_KIND = define_state_write(
+    CloseDropped,
+    _is_still_due,
+    lambda action, log: f"close the dropped {log.format_item(action.item)}",
+    _build_close_call,
 )

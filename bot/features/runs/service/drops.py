@@ -13,6 +13,7 @@ from bot.features.runs.service.pins import build_commit_result
 from bot.features.runs.service.starting import get_item_language
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
 from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.repairs import list_repair_causes
@@ -110,6 +111,7 @@ def list_revert_jobs(caller: Caller, profile: str) -> Iterator[types.RevertJob]:
             issue=issue.number,
             language=get_item_language(caller, pull).value,
             joined_issues=tuple(member.number for member in list_pull_members(pull, state)),
+            read_head=get_branch_reading(pull, state).head,
             asked_at=drop.at,
         )
 
