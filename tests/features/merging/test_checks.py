@@ -6,7 +6,7 @@ import pytest
 
 from bot.cli.plans.review import show_review
 from bot.errors import UserMistake
-from bot.features.merging.arguments import CheckSummary, JudgeChecks, ListMerge
+from bot.features.merging.arguments import CheckSummary, JudgeChecks, ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
@@ -329,3 +329,11 @@ def test_merge_waits_while_the_required_job_of_ecos_action_has_not_passed():
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["waiting"]
     assert "requires: `ecos / gate`" in read_note(desk)
+
+
+def test_pull_request_without_checks_is_not_merged_right_after_a_push():
+    desk = MergeHarness()
+    desk.do(acts.Push, FIRST)
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
+    desk.wait(10_000)
+    assert desk.list_merged() == []
