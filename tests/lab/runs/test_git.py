@@ -394,3 +394,25 @@ async def test_closing_word_in_a_commit_closes_its_issue_at_the_merge(
         assert (await checkout.merge(number, method)).status_code == 200
 
         assert (await checkout.api("/issues/1")).json()["state"] == "closed"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("has_edits", "status"), [(False, 200), (True, 405)])
+async def test_rebase_leaves_out_a_clean_merge_commit_and_refuses_one_with_edits(
+    tmp_path: Path, has_edits: bool, status: int
+) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        number = await checkout.propose("work", "Abcde")
+        lab.act(acts.MarkReady(REVIEWER, API, number))
+        lab.act(acts.WriteFile(REVIEWER, API, "other.txt", "1"))
+        await checkout.git("fetch")
+        await checkout.git(
+            "merge", "--no-edit", "-s", "ours" if has_edits else "ort", "origin/main"
+        )
+        await checkout.git("push", "origin", "work")
+
+        assert (await checkout.merge(number, "rebase")).status_code == status
+
+        await checkout.git("fetch")
+        assert "Merge" not in await checkout.git("log", "origin/main", "--format=%s")

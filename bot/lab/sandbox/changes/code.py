@@ -258,9 +258,20 @@ def _make_commits(store: Store, stamp: Stamp, item: Issue, options: MergeOptions
 def _list_to_replay(store: Store, head: str, base: str) -> dict[str, str]:
     """List the messages of the commits that ``base`` lacks, by id, oldest first. Raises Refusal(405)."""
     lacking = ancestry(store, head) - ancestry(store, base)
-    if not lacking or any(store.commits[sha].merges for sha in lacking):
+    commits = [store.commits[sha] for sha in sort_oldest_first(store, lacking)]
+    messages = {made.sha: made.message for made in commits if not made.merges}
+    # A rebase leaves merge commits out, and GitHub refuses one that would give other files than a merge.
+    if not messages or any(_is_merge_with_edits(store, made) for made in commits):
         raise Refusal(405, "This branch can't be rebased")
-    return {sha: store.commits[sha].message for sha in sort_oldest_first(store, lacking)}
+    return messages
+
+
+def _is_merge_with_edits(store: Store, made: Commit) -> bool:
+    if not (store.git and made.parent and made.merges):
+        return False
+    signed = Signature(store.users[made.author.by].login, made.author.at, made.message)
+    clean = store.git.merge(made.repo, made.parent, made.merges, signed, ())
+    return clean is None or store.git.read_tree(made.repo, clean) != made.tree
 
 
 def merged(
