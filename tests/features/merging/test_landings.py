@@ -6,12 +6,12 @@ from bot.cli.notify.events import list_events
 from bot.features.awareness.needs import Wait, describe_entry
 from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule
+from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
 from bot.state.feature_tables.landings import LANDINGS
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import read_needs, view
-from tests.features.merging.desk import FIRST, PULLS, SECOND, MergeHarness, build_store
+from tests.features.merging.desk import FIRST, PULLS, SECOND, MergeHarness
 from tests.features.merging.merging_harness import list_notes, push_to_main, wait_for_merge_call
 from tests.features.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
@@ -145,15 +145,10 @@ def test_unexpected_failure_after_the_only_merge_needs_the_person():
     assert list(read_merge_needs(desk)) == [Wait.BRANCH_RED]
 
 
-@pytest.mark.parametrize(
-    "method",
-    ["rebase", *(pytest.param(name, marks=pytest.mark.long) for name in ("merge", "squash"))],
-)
-def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_dependents(method):
+@pytest.mark.parametrize("way_on", ["push", pytest.param("check", marks=pytest.mark.long)])
+def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_dependents(way_on):
     faults = FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),))
-    desk = MergeHarness(store=build_store(merge_methods=(method,)), plan=faults)
-    for pull in (FIRST, SECOND):
-        desk.do(acts.Push, pull, {"second.py": "1"})
+    desk = MergeHarness(plan=faults)
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     wait_for_merge_call(desk)
     pushed = push_to_main(desk, FIRST)
@@ -165,7 +160,7 @@ def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_depend
     desk.merge()
     assert desk.list_merged() == list(PULLS)
     assert list(read_merge_needs(desk)) == [Wait.BRANCH_UNTESTED]
-    if method == "merge":
+    if way_on == "check":
         set_main_status(desk, "success")
     else:
         push_to_main(desk, FIRST, "fix.py")
@@ -181,3 +176,10 @@ def test_report_of_the_only_merge_says_that_a_push_came_first():
     push_to_main(desk, FIRST)
     desk.settle()
     assert "not tested before the merge" in desk.read_last_comment(FIRST)
+
+
+def test_dependent_waits_while_github_does_not_show_the_new_main():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(404), "GET", "/commits$", 1_000),)))
+    merge_library(desk)
+    desk.wait(60_000)
+    assert desk.list_merged() == [FIRST]

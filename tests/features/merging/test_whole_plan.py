@@ -54,9 +54,11 @@ def test_library_is_held_when_another_library_of_its_dependent_fails():
     desk = MergeHarness()
     other = add_pull_to_plan(desk)
     make_last_pull_need(desk, other)
-    desk.end_checks(THIRD)
-    desk.end_checks(other, conclusion="failure")
+    desk.end_status(THIRD)
+    desk.start_checks(other)
     desk.merge()
+    desk.end_status(other, state="failure")
+    desk.settle()
     assert sorted(desk.list_stages()) == ["checks-failed", *["dependency"] * 3]
 
 
@@ -104,7 +106,8 @@ def test_repeated_merge_call_notices_a_new_commit_of_a_dependent():
     assert desk.list_merged() == []
 
 
-def test_library_waits_until_github_has_looked_for_conflicts_in_a_dependent():
+def test_library_waits_until_github_has_looked_for_conflicts_in_a_dependent(monkeypatch):
+    monkeypatch.setattr("bot.lab.sandbox.model.merging.TRIAL_MERGE", 30_000)
     desk = MergeHarness()
     shown = desk.list_shown()
     push_to_main(desk, THIRD, "a.py")
@@ -114,8 +117,10 @@ def test_library_waits_until_github_has_looked_for_conflicts_in_a_dependent():
 
 
 @pytest.mark.parametrize("word", ["drop", "review"])
-def test_later_word_about_a_dependent_holds_the_library_before_ecos_has_polled_it(word):
-    desk = MergeHarness(polls=True)
+def test_later_word_about_a_dependent_holds_the_library_before_ecos_has_heard_it(word, monkeypatch):
+    desk = MergeHarness()
+    monkeypatch.setattr(desk.world, "due_webhooks", lambda now: [])
+    monkeypatch.setattr(desk.world, "next_due", lambda: None)
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     if word == "drop":
         desk.do(acts.CloseIssue, desk.issues[-1], reason="not_planned")
