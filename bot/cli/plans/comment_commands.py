@@ -14,7 +14,7 @@ import click
 
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
-from bot.cli.client.service import STOPPED_BOT_REPORT, fetch_bot_report, read_live_facts
+from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
@@ -40,6 +40,7 @@ from bot.orchestrator.inputs.quoted_input import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import execute_command
 from bot.orchestrator.say import replies
+from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.observed import DecisionObservations
