@@ -133,6 +133,7 @@ class _MergeTestRun:
             sibling,
             commit=await self._merge_heads(base),
             is_unmerged=bool(numbers),
+            is_trial_merge=bool(numbers),
             pull_numbers=tuple(sorted({*sibling.pull_numbers, *numbers})),
         )
 

@@ -257,10 +257,21 @@ class BareClone:
         refspecs = (f"+refs/heads/*:{ref_prefix}/heads/*", f"+refs/stash*:{ref_prefix}/stash*")
         await self._fetch_from_tree(git, tree, *refspecs, f"^refs/heads/{record.branch}")
 
+    async def copy_commit(self, source: "BareClone", commit: str) -> None:
+        """Fetch ``commit`` from another clone, without giving it a ref here."""
+        async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+            # Older protocols give out only the commits that have a ref.
+            await self._fetch_locally(
+                git.with_settings({"protocol.version": "2"}), source.path, commit
+            )
+
     async def _fetch_from_tree(self, git: Git, tree: Path, *refspecs: str) -> None:
+        await self._fetch_locally(git, tree / ".git", *refspecs)
+
+    async def _fetch_locally(self, git: Git, git_folder: Path, *refspecs: str) -> None:
         local_git = self._bind_to_clone(git).with_settings({"protocol.file.allow": "always"})
         options = ("--quiet", "--no-tags", "--no-prune", "--no-write-fetch-head")
-        await local_git("fetch", *options, "--", str(tree / ".git"), *refspecs)
+        await local_git("fetch", *options, "--", str(git_folder), *refspecs)
 
     async def archive_branch(self, record: WorkspaceRecord) -> str:
         """Delete the branch of a removed workspace, and return the ref that keeps its unpublished work, if it has any.

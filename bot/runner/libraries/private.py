@@ -1,7 +1,7 @@
 """Fetches the private repositories that a project depends on, so that its set-up needs no token."""
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bot.features.runs.operations import PRIVATE_DEPENDENCIES
@@ -13,6 +13,7 @@ from bot.features.runs.pin_arguments import (
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy, locate_served_copy
 from bot.runner.libraries.addresses import GitHost
+from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import RemoteRepository, UnreadableRepository
 from bot.toolchains.table import TOOLCHAINS
@@ -70,6 +71,27 @@ async def fetch_git_dependencies(
                 served[dependency.named] = fetched.copy
                 pending.append((fetched.remote, fetched.files))
     return GitDependencies(host, frozenset(named), served)
+
+
+async def serve_trial_merge(
+    parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling
+) -> GitDependencies:
+    """Return ``dependencies`` with a copy that has the commit of ``sibling``, which GitHub lacks. Raises Outage.
+
+    A submodule is linked by fetching that commit, also if its repository is public.
+    """
+    remote = sibling.remote
+    names = {name for name, copy in dependencies.served.items() if copy.id == remote.id}
+    names |= {
+        name for name in dependencies.named if name.casefold() == sibling.repository.casefold()
+    }
+    if not names:
+        return dependencies
+    mirror = parts.workspaces.get_mirror(remote)
+    refs = await mirror.fetch_everything(remote) | {"refs/heads/ecos-trial-merge": sibling.commit}
+    await mirror.copy_commit(sibling.clone, sibling.commit)
+    copy = ServedCopy(remote.id, mirror.path / "objects", refs, remote.default_branch)
+    return replace(dependencies, served={**dependencies.served, **dict.fromkeys(names, copy)})
 
 
 async def _ask_for_private(

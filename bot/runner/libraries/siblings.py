@@ -34,6 +34,8 @@ class Sibling(Copy):
     """Whether ``commit`` is on a plan's branch, and not on the default branch."""
     pull_numbers: tuple[int, ...]
     """The repository's pull requests that the work builds on."""
+    is_trial_merge: bool = False
+    """Whether ``commit`` may be a merge of published commits that only this machine has."""
 
 
 def drop_pinned_libraries(
@@ -138,7 +140,8 @@ class SiblingFetcher:
         commit = await clone.fetch_tip(remote, branch)
         if not commit:
             return None
-        if branch and self._merges_bases:
+        is_trial_merge = bool(branch) and self._merges_bases
+        if is_trial_merge:
             tip = await clone.fetch_tip(remote, "")
             base = BaseCommit(sibling.repository, remote, remote.default_branch, tip)
             commit = await try_merge(self._parts.workspaces, base, [commit]) or commit
@@ -150,6 +153,7 @@ class SiblingFetcher:
             remote=remote,
             is_unmerged=bool(branch),
             pull_numbers=sibling.pull_requests,
+            is_trial_merge=is_trial_merge,
         )
 
     def _report_left_out(self, repository: str, reason: str) -> None:

@@ -11,7 +11,7 @@ from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.addresses import find_unreadable_dependency
-from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies
+from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies, serve_trial_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, plan_link
 from bot.runner.parts import RunnerParts
@@ -133,6 +133,9 @@ async def gather_surroundings(
         dependencies = await fetch_git_dependencies(
             parts, repository, [(remote, files), *libraries]
         )
+        for row in stand_ins:
+            if row.sibling.is_trial_merge:
+                dependencies = await serve_trial_merge(parts, dependencies, row.sibling)
     except (Outage, OSError) as error:
         raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
     return Surroundings(files, siblings, stand_ins, dependencies)
