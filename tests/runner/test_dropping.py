@@ -165,6 +165,28 @@ async def test_issues_that_were_squashed_under_one_trailer_are_not_reverted(mach
     assert [await drop(machine, table), await drop(machine, index)] == ["fault", "fault"]
 
 
+async def test_work_without_its_trailer_is_not_called_out_while_the_branch_is_unread(machine):
+    lab = machine.lab
+    table, index = await plan_two_issues(machine)
+    await drop(machine, index)
+    await machine.run_once(OWN_FILE)
+    branch = get_branch(lab, table)
+    await machine.parts.bot.call(DROP, DropIssue(table, confirm=True))
+    await lab.stage.rest()
+    [job] = (await machine.parts.bot.call(CHORES, ListChores())).reverts
+    await push_by_hand(lab, branch, {"issue-1.txt": f"{table}\n"}, onto="main")
+
+    await ChoreWatcher().try_chore(machine.parts, job)
+
+    assert (await machine.parts.bot.call(FOLLOW_DROP, FollowDrop(table))).stage == "fault"
+    await push_by_hand(lab, branch, {"issue-1.txt": None}, "Take it out\n\nEcos-Dropped: 1")
+    await lab.until(
+        lambda: lab.issue(table).at not in JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state)
+    )
+    assert await list_mergeable(machine, "shop/api#4") == []
+    assert await do_reverts(machine, table) == "out"
+
+
 async def test_drop_of_the_last_issue_keeps_a_commit_of_a_person_and_the_pull_request(machine):
     lab = machine.lab
     table, index = await plan_two_issues(machine)

@@ -8,6 +8,7 @@ from bot.features.runs.drop_arguments import DropIssue
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.vocabulary import Permission
 from bot.work.endings import is_dropped
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
@@ -28,20 +29,20 @@ def test_pull_request_of_an_issue_closed_as_not_planned_is_left_out_before_the_n
 
 def test_issue_closed_after_the_request_stops_its_merge_despite_checks_and_before_the_next_poll():
     desk = MergeHarness(polls=True)
-    desk.ask(RequestMerge(desk.plan, desk.list_shown(), despite_checks=True))
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST), despite_checks=True))
     desk.do(acts.CloseIssue, desk.issues[0], completed=False)
     desk.settle()
 
     assert desk.list_merged() == []
-    assert "which was dropped" in desk.read_thread()
+    assert "which was dropped" in desk.read_thread(FIRST)
 
 
 def test_issue_closed_as_not_planned_stops_a_merge_that_waits_for_checks():
     desk = start_waiting()
-    desk.do(acts.CloseIssue, desk.issues[2], completed=False)
+    desk.do(acts.CloseIssue, desk.issues[0], completed=False)
     desk.settle()
 
-    assert desk.list_stages()[2] == "cancelled"
+    assert desk.list_stages()[0] == "cancelled"
 
 
 def test_only_a_new_comment_of_a_person_with_write_rights_drops_an_issue():
@@ -81,3 +82,11 @@ def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
     for item, words in refusals.items():
         with pytest.raises(UserMistake, match=words):
             desk.ask(DropIssue(item, confirm=True))
+
+
+def test_pull_request_is_left_out_while_github_fails_to_close_its_dropped_issue():
+    desk = MergeHarness()
+    desk.world.faults = FaultPlan(rules=(Rule(Status(502), "PATCH", "/issues/", times=1_000),))
+    desk.ask(DropIssue(desk.issues[0], confirm=True))
+
+    assert desk.list_shown(FIRST) == ()
