@@ -1,6 +1,6 @@
 """The log entries about requests to merge, and how they change the state."""
 
-from bot.features.merging.landings.facts import store_landing
+from bot.features.merging.landing_facts import store_landing
 from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind

@@ -1,9 +1,8 @@
 """Declares the feature that merges pull requests in order."""
 
-from bot.features.merging import commands, rules, write
+from bot.features.merging import commands, landing_facts, rules, write
 from bot.features.merging.facts import FOLDS
-from bot.features.merging.landings import facts as landings
-from bot.features.merging.landings.worker import LandingWatcher
+from bot.features.merging.landing_worker import LandingWatcher
 from bot.features.merging.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.merging.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
@@ -13,13 +12,13 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 MERGING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*FOLDS, *landings.FOLDS),
+    folds=(*FOLDS, *landing_facts.FOLDS),
     tables=(MERGE_REQUESTS, LANDINGS),
     message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=(*LOG_DESCRIPTIONS, *landings.LOG_DESCRIPTIONS),
+    log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS),
     write_kinds=(write.WRITE,),
     receipt_handlers=(write.RECEIPT,),
-    rules=(rules.decide_merging, landings.decide_landing),
+    rules=(rules.decide_merging, landing_facts.decide_landing),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
     workers=(MergeWatcher, LandingWatcher),
 )

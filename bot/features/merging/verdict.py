@@ -29,7 +29,7 @@ from bot.features.merging.dependencies import (
 )
 from bot.features.merging.dropped_work import judge_dropped_work, list_dropped_issues
 from bot.features.merging.facts import REQUEST_LIFETIME
-from bot.features.merging.landings.guard import judge_landings
+from bot.features.merging.landing_guard import judge_landings
 from bot.features.merging.later_words import judge_known_requests, judge_unread_words
 from bot.features.merging.pin_commit import moves_only_pins
 from bot.features.merging.remote_repository import (

@@ -19,7 +19,7 @@ from bot.features.merging.candidate import (
     UpdateBranch,
 )
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
-from bot.features.merging.landings.facts import store_landing
+from bot.features.merging.landing_facts import store_landing
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.features.merging.sending import (
     NOTHING_SENT,

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.features.merging.landings.location import locate_landing
+from bot.features.merging.landing_location import locate_landing
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.lab.git_hosting.git_server import serve_git
 from bot.lab.runs.lab import USER, shop

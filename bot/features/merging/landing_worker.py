@@ -2,8 +2,8 @@
 
 from bot.errors import Outage
 from bot.features.merging.facts import RESULT_RETENTION
-from bot.features.merging.landings.facts import LandingInspected
-from bot.features.merging.landings.inspection import inspect_landing
+from bot.features.merging.landing_facts import LandingInspected
+from bot.features.merging.landing_inspection import inspect_landing
 from bot.features.merging.worker import MAX_POLL_INTERVAL_MS, MIN_POLL_INTERVAL_MS
 from bot.frozen import dataclass
 from bot.orchestrator.decide.gather import GatherDependencies

@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 from bot.features.merging.check_reports import fetch_branch_commit_report
 from bot.features.merging.facts import REQUEST_LIFETIME, RESULT_RETENTION
-from bot.features.merging.landings.location import locate_landing
+from bot.features.merging.landing_location import locate_landing
 from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.frozen import replace
 from bot.github.pulls import Send

@@ -2,7 +2,7 @@
 
 from bot.features.merging.candidate import WAIT, Hold, MergeCandidate
 from bot.features.merging.dependencies import select_prerequisites
-from bot.features.merging.landings.inspection import inspect_landing
+from bot.features.merging.landing_inspection import inspect_landing
 from bot.github.pulls import Send
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
