@@ -6,10 +6,14 @@ from dataclasses import dataclass
 
 import pytest
 
+from bot.features.merging.arguments import ListMerge
+from bot.features.merging.operations import LIST_OPERATION
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.operations import CHORES, TOGETHER
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
+from bot.runner.chores import ChoreWatcher
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.vocabulary import RepoName
@@ -138,3 +142,41 @@ async def test_repairs_that_are_asked_on_two_issues_are_two_commits_with_their_t
         prompt = (morning.checkout / "prompt-2.txt").read_text("utf-8")
         assert f"on {INDEX}\n\n> make it unique" in prompt
         assert "add a column" not in prompt
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("together", [True, False])
+async def test_issue_whose_work_a_person_deleted_can_be_dropped(tmp_path, together):
+    async with open_morning(tmp_path, together=together) as morning:
+        parts = morning.machine.parts
+        commit_files(morning.checkout, {"issue-2.txt": None})
+        await morning.push()
+
+        morning.lab.comment(INDEX, "/ecos drop")
+        await morning.lab.stage.rest()
+        for job in (await parts.bot.call(CHORES, ListChores())).reverts:
+            await ChoreWatcher().try_chore(parts, job)
+        await morning.lab.stage.rest()
+
+        assert morning.lab.issue(INDEX).reason == "not_planned"
+        assert morning.pull.open == together
+        assert (
+            len((await parts.bot.call(LIST_OPERATION, ListMerge(morning.name))).pulls) == together
+        )
+
+
+@pytest.mark.long
+async def test_issue_that_the_reverted_commit_of_an_older_runner_closes_is_reopened(tmp_path):
+    async with open_morning(tmp_path) as morning:
+        lab = morning.lab
+        number = morning.pull.at.number
+        await morning.git("commit", "--amend", "-m", "Add an index\n\nCloses #2\n\nEcos-Issue: 2")
+        await morning.git("revert", "--no-edit", "HEAD")
+        await morning.push()
+        lab.act(acts.EditIssue(USER, API, number, body="Closes #1"))
+        lab.act(acts.MarkReady(USER, API, number))
+
+        lab.act(acts.MergePull(USER, API, number))
+
+        assert lab.is_closed(TABLE, INDEX)
+        await lab.until(lambda: not lab.is_closed(INDEX))

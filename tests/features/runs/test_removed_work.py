@@ -234,6 +234,8 @@ def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_descriptio
     assert [row.item for row in listed.warnings if "taken out" in row.note] == [
         f"gerivdb/{morning.index}"
     ]
+    warned = [row.item for row in morning.ask(ListMerge(morning.plan)).warnings]
+    assert warned.count(f"gerivdb/{morning.index}") == 1
     assert "Delete the `Closes` line" in morning.read_merge_note()
     morning.rewrite("anna", PULL, morning.body)
     morning.wait(600_000)
@@ -249,9 +251,11 @@ def test_merge_waits_while_github_does_not_show_the_commits():
     morning.revert()
     row = morning.ask(ListMerge(morning.plan)).pulls[0]
     morning.ask(RequestMerge(morning.plan, (ShownPull(row.item, row.head, row.base),)))
-    morning.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/compare/", 1000),))
+    morning.world.faults = FaultPlan(
+        rules=(Rule(Status(502), "GET", "/compare/[0-9a-f]{40}", 1000),)
+    )
     morning.settle()
-    assert morning.is_open(PULL)
+    assert "has read its commits" in morning.read_merge_note()
 
 
 def test_merge_by_hand_right_after_a_revert_closes_only_the_issue_with_work():
@@ -291,11 +295,43 @@ def test_issue_without_work_that_a_person_closes_stays_closed(when):
     morning.revert()
     if when == "before the merge":
         morning.does(acts.CloseIssue, "anna", morning.index)
-        morning.request_merge()
+        assert "taken out" not in str(morning.request_merge().warnings)
     else:
         morning.rewrite("anna", PULL, morning.body)
         morning.act(acts.MergePull("anna", WAZAA, 200))
         morning.wait(120_000 if when == "later" else 1_000)
         morning.does(acts.CloseIssue, "anna", morning.index, when == "later")
     assert not morning.is_open(PULL)
+    assert morning.list_reply_texts(morning.index) == []
+    assert not morning.is_open(morning.index)
+
+
+def test_issue_that_another_merge_closes_at_the_same_time_stays_closed():
+    morning = Morning()
+    morning.revert()
+    closing = f"Closes #{morning.id(morning.index).number}"
+    morning.act(acts.OpenPull("anna", WAZAA, "By hand", closing, 300, {"index": INDEX}))
+    morning.settle()
+    assert morning.standing(morning.index) == "in review"
+    morning.act(acts.MergePull("anna", WAZAA, 300))
+    morning.does(acts.MergePull, "anna", PULL)
+    assert not morning.is_open(morning.index)
+
+
+def test_drop_that_an_agent_resolved_holds_although_it_kept_lines():
+    morning = Morning()
+    morning.says("anna", PULL, "/ecos repair")
+    job = morning.job()
+    message = f"Revert\n\nEcos-Dropped: {morning.id(morning.index).number}"
+    morning.push({"db": TABLE + INDEX.replace("analyze it", "")}, message)
+    morning.report(job)
+    assert morning.list_removed() == [morning.index]
+
+
+def test_issue_that_a_person_closes_together_with_its_pull_request_stays_closed():
+    morning = Morning()
+    morning.revert()
+    morning.settle()
+    morning.act(acts.CloseIssue("anna", WAZAA, 200))
+    morning.does(acts.CloseIssue, "anna", morning.index)
     assert not morning.is_open(morning.index)
