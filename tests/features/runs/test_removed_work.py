@@ -5,13 +5,16 @@ from dataclasses import replace
 import pytest
 
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.merging.candidate import MergeCandidate
+from bot.features.merging.removed_work import judge_removed_work
 from bot.features.runs import arguments as runs
 from bot.features.runs.turns.texts import render_turn
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.model.commits import found
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.merges import MergeCause, MergeRequest, PinnedPull
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.vocabulary import Language
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
@@ -246,16 +249,12 @@ def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_descriptio
     )
 
 
-def test_merge_waits_while_github_does_not_show_the_commits():
+def test_merge_waits_while_ecos_has_not_read_the_head():
     morning = Morning()
-    morning.revert()
-    row = morning.ask(ListMerge(morning.plan)).pulls[0]
-    morning.ask(RequestMerge(morning.plan, (ShownPull(row.item, row.head, row.base),)))
-    morning.world.faults = FaultPlan(
-        rules=(Rule(Status(502), "GET", "/compare/[0-9a-f]{40}", 1000),)
-    )
-    morning.settle()
-    assert "has read its commits" in morning.read_merge_note()
+    pinned = PinnedPull(morning.id(PULL), morning.revert(), "main")
+    request = MergeRequest(DASHBOARD_OPERATOR, morning.now, (pinned,))
+    hold = judge_removed_work(MergeCandidate(request, pinned, view(morning), morning.now))
+    assert hold.note.cause is MergeCause.BRANCH_UNREAD
 
 
 def test_merge_by_hand_right_after_a_revert_closes_only_the_issue_with_work():
@@ -335,3 +334,25 @@ def test_issue_that_a_person_closes_together_with_its_pull_request_stays_closed(
     morning.act(acts.CloseIssue("anna", WAZAA, 200))
     morning.does(acts.CloseIssue, "anna", morning.index)
     assert not morning.is_open(morning.index)
+
+
+def test_removed_work_blocks_running_dependents_and_not_those_that_have_joined():
+    morning = Morning()
+    page = morning.add(WEB, morning.index)
+    link = morning.add(WEB, page)
+    running = morning.add(WEB, link)
+    morning.settle()
+    morning.join(morning.job())
+    morning.join(morning.job())
+    morning.job()
+    morning.revert()
+    morning.settle()
+    assert (morning.standing(link), morning.standing(running)) == ("in review", "blocked")
+
+
+def test_only_messages_count_if_github_does_not_list_all_files():
+    morning = Morning()
+    morning.push({f"a{number}": "x" for number in range(300)})
+    assert morning.list_removed() == []
+    morning.revert()
+    assert morning.list_removed() == [morning.index]
