@@ -6,7 +6,7 @@ from contextlib import closing
 from dataclasses import dataclass, field
 
 from bot.backoff import compute_backoff
-from bot.errors import Outage
+from bot.errors import BrokenInvariant, Outage
 from bot.features.runs.chore import Chore
 from bot.features.runs.drop_arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob
@@ -47,6 +47,8 @@ async def _run_chore(parts: RunnerParts, chore: Chore, history: _ChoreHistory) -
             await run_pin_job(parts, chore, history.pin_tries)
         case MergeTestJob():
             await run_merge_test(parts, chore)
+        case _:
+            raise BrokenInvariant(f"no code does a {type(chore).__name__}")
 
 
 def _build_key(chore: Chore) -> tuple[type[Chore], str]:

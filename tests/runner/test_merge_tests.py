@@ -139,11 +139,12 @@ async def test_moved_library_stands_in_for_its_pin_in_the_test_before_its_merge(
         await morning.check_fresh_clone("web")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("test", "reason"),
     [
         ((("false",),), "its base fails the tests too"),
-        pytest.param((), "the runner has no test command", marks=pytest.mark.long),
+        ((), "the runner has no test command"),
     ],
 )
 async def test_merge_that_turns_out_to_be_untestable_goes_on_and_says_why(morning, test, reason):
