@@ -1,8 +1,10 @@
 """``ecos up`` tells the user once of each thing that needs them."""
 
 from bot.cli.up.needs import NeedsTracker
+from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from tests.features.awareness.needs_harness import view
+from tests.features.merging.desk import FIRST, MergeHarness
 from tests.features.merging.merging_harness import start_waiting
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 
@@ -53,3 +55,17 @@ def test_merge_that_only_waits_is_not_announced():
     live = desk.collect_live_facts()
     lines = NeedsTracker().describe_new_needs(view(desk), live, desk.state.repositories)
     assert not [line for line in lines if "asked for a merge" in line]
+
+
+def test_merged_pull_request_needs_nobody_before_the_next_poll():
+    desk = MergeHarness(polls=True)
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
+    for _ in range(300):
+        if desk.list_stages(FIRST) == ["merged"]:
+            break
+        desk.wait(100)
+    assert desk.list_merged() == [FIRST]
+    assert desk.state.items[desk.id(FIRST)].is_open_pull
+    live = desk.collect_live_facts()
+    lines = NeedsTracker().describe_new_needs(view(desk), live, desk.state.repositories)
+    assert not [line for line in lines if FIRST in line]

@@ -47,7 +47,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
-from bot.state.feature_tables.landings import BranchHealth
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state, list_repair_causes
@@ -151,6 +151,7 @@ def collect_needs(
             entries.append(_build_stopped_entry(item, state))
     entries += _list_due_manual_steps(issues, work)
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
+    pulls -= {*LANDINGS.of(state)}  # They are merged, although no poll may have shown that yet.
     finder = TurnFinder(work.model, live)
     paused_profiles = {entry.name for entry in entries if entry.rule is Wait.PAUSED}
     for subject, turns in group_stalls(finder, work, paused_profiles, within).items():

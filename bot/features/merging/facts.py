@@ -151,7 +151,14 @@ def _store_request(branch: State, fact: MergeRequested, index: Index, now: Insta
     for item, request in list(MERGE_REQUESTS.of(branch).items()):
         if request.is_reported and request.at + RESULT_RETENTION < now:
             MERGE_REQUESTS.drop(branch, item, index)
-    MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, entry=index), index)
+    pulls = []
+    for pinned in fact.request.pulls:
+        # The merge of a request that this one replaces may be on its way to GitHub.
+        earlier = _find_waiting_pull(fact.item, pinned.pull, branch)
+        pulls.append(replace(pinned, judged_base=earlier.judged_base) if earlier else pinned)
+    MERGE_REQUESTS.put(
+        branch, fact.item, replace(fact.request, pulls=tuple(pulls), entry=index), index
+    )
 
 
 def _find_waiting_pull(item: IssueId, pull: IssueId, state: State) -> PinnedPull | None:

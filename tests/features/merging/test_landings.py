@@ -178,6 +178,17 @@ def test_report_of_the_only_merge_says_that_a_push_came_first():
     assert "not tested before the merge" in desk.read_last_comment(FIRST)
 
 
+def test_push_before_a_merge_is_reported_although_the_request_was_repeated_meanwhile():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
+    request = RequestMerge(FIRST, desk.list_shown(FIRST))
+    desk.ask(request)
+    wait_for_merge_call(desk)
+    desk.ask(request)
+    push_to_main(desk, FIRST)
+    desk.settle()
+    assert list(read_merge_needs(desk)) == [Wait.BRANCH_UNTESTED]
+
+
 def test_dependent_waits_while_github_does_not_show_the_new_main():
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(404), "GET", "/commits$", 1_000),)))
     merge_library(desk)
