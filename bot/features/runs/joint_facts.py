@@ -72,6 +72,14 @@ class WorkDelivered(Fact):
     delivery: Delivery
 
 
+@kind("work-restored")
+class WorkRestored(Fact):
+    """The work on the issue ``item`` is in ``pull`` again."""
+
+    item: IssueId
+    pull: IssueId
+
+
 def _fold_together_chosen(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> None:
     run = JOINT_RUNS.of(branch).get(fact.item)
     members = run.members if run else ()

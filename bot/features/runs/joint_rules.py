@@ -16,8 +16,8 @@ from bot.features.runs.joint_facts import (
     TogetherCalled,
     TogetherChosen,
     WorkDelivered,
+    WorkRestored,
 )
-from bot.features.runs.removals.facts import WorkRestored
 from bot.features.runs.turn import TurnCause
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

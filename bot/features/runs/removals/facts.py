@@ -1,5 +1,6 @@
 """Defines the inbounds and facts about work that leaves a pull request or returns, and how they change the state."""
 
+from bot.features.runs.joint_facts import WorkRestored
 from bot.frozen import replace
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.branch_work import BranchWork
@@ -42,14 +43,6 @@ class WorkRemoved(Fact):
 
     item: IssueId
     removed: RemovedWork
-
-
-@kind("work-restored")
-class WorkRestored(Fact):
-    """The work on the issue ``item`` is in ``pull`` again."""
-
-    item: IssueId
-    pull: IssueId
 
 
 def _fold_work_removed(branch: State, fact: WorkRemoved, index: Index, now: Instant) -> None:

@@ -5,13 +5,12 @@ from collections.abc import Iterator
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.runs import joint_rules
-from bot.features.runs.joint_facts import MemberChanged, MemberLeft
+from bot.features.runs.joint_facts import MemberChanged, MemberLeft, WorkRestored
 from bot.features.runs.removals.facts import (
     BranchRead,
     BranchWorkSeen,
     ReopeningDue,
     WorkRemoved,
-    WorkRestored,
 )
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

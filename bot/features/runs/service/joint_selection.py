@@ -1,6 +1,6 @@
 """Supplies what joint runs add to a dry run, and to the description of a runner's job."""
 
-from msgspec import structs
+from functools import partial
 
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
@@ -33,13 +33,13 @@ def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.J
         row for row in REMOVED_WORK.of(caller.state).values() if row.pull.repo == issue.repo
     )
     removed_commits = tuple(sorted(commit for row in removals for commit in row.commits))
-    target = types.JointBranchTarget(
-        branch=branch, pull_request=number, removed_commits=removed_commits
+    build_target = partial(
+        types.JointBranchTarget, branch=branch, pull_request=number, removed_commits=removed_commits
     )
     plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:
-        return target
+        return build_target()
     title = caller.get_stored_text(plan_snapshot.title) or ""
     name = str(caller.format_item_name(plan))
-    return structs.replace(target, plan=name, title=title)
+    return build_target(plan=name, title=title)
