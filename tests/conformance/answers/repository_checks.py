@@ -62,6 +62,7 @@ async def check_collaborators(recording):
 async def check_branch(recording):
     tip = await recording.build_merge_client().fetch_branch_tip("main")
     assert tip == recording.body.get("commit", {}).get("sha", "")
+    assert await recording.build_merge_client().is_protected("main") == recording.body["protected"]
     required = recording.body["protection"]["required_status_checks"]["contexts"]
     assert [*await recording.build_merge_client().fetch_required_checks("main")] == required
 
