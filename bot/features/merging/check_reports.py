@@ -81,16 +81,39 @@ async def _fetch_usual_checks(
     *,
     minds_drafts: bool,
 ) -> list[CheckResult]:
-    """Fetch the checks that recent pull requests had. Stop as soon as ``results`` can lack none of them."""
+    """Fetch the checks that recent pull requests had."""
     others = [
         other
         for other in await remote.fetch_recent_pulls(RECENT_PULLS_TO_LIST)
         if other.number != pull.number and other.head and other.base_name == pull.base_name
     ]
     # A night leaves many drafts, and some checks do not run on those.
-    samples = [other for other in others if not other.draft] or others
+    samples = ([other for other in others if not other.draft] or others)[:RECENT_PULLS_TO_SAMPLE]
+    usual = await _fetch_common_checks(samples, results, remote, minds_drafts=minds_drafts)
+    if samples and not any(other.merged_at for other in samples):
+        # They may all be from one night in which the tests did not run, and so cannot vouch for each other.
+        closed = await remote.fetch_recent_pulls(RECENT_PULLS_TO_LIST, "closed")
+        merged = [
+            other
+            for other in closed
+            if other.merged_at and other.head and other.base_name == pull.base_name
+        ]
+        usual += await _fetch_common_checks(
+            merged[:RECENT_PULLS_TO_SAMPLE], results, remote, minds_drafts=minds_drafts
+        )
+    return usual
+
+
+async def _fetch_common_checks(
+    samples: Sequence[MergeablePull],
+    results: Sequence[CheckResult],
+    remote: RemoteRepository,
+    *,
+    minds_drafts: bool,
+) -> list[CheckResult]:
+    """Fetch the checks that all ``samples`` had. Stop as soon as ``results`` can lack none of them."""
     history: list[Sequence[CheckResult]] = []
-    for other in samples[:RECENT_PULLS_TO_SAMPLE]:
+    for other in samples:
         checks = (await fetch_ci_results(other.head_commit, remote)).checks
         # What runs when a pull request is closed cannot come before a merge.
         closed_at = to_instant(other.closed_at) if other.closed_at else FOREVER

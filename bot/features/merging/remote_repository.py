@@ -119,8 +119,8 @@ class RemoteRepository:
         except reader.NotOffered:
             return None
 
-    async def fetch_recent_pulls(self, count: int) -> list[MergeablePull]:
-        query = (("state", "all"), ("per_page", str(count)))
+    async def fetch_recent_pulls(self, count: int, state: str = "all") -> list[MergeablePull]:
+        query = (("state", state), ("per_page", str(count)))
         call = Call(
             self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query
         )

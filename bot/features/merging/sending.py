@@ -21,10 +21,10 @@ from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.record.detail import Details, FeatureDetail
 from bot.record.kind import kind
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
-from bot.vocabulary import Instant
+from bot.vocabulary import Duration, Instant
 
-MAX_TRIES_AFTER_REFUSAL = 5
-"""How often a call is repeated after a refusal that usually passes. The pauses add up to half a minute."""
+MAX_REFUSAL_DURATION = Duration(20_000)
+"""A refusal that usually passes is final if GitHub still gives it after this time."""
 _PASSING_REFUSALS = (
     "base branch was modified",
     "already in progress",
@@ -114,10 +114,9 @@ async def _handle_refused_merge(
 def _try_again_or_stop(
     task: WriteTask, status: int, refusal: PermanentRefusal | RetryLater
 ) -> WriteResult:
-    failures = task.tries.failure_count
-    if failures >= MAX_TRIES_AFTER_REFUSAL:
+    if refusal.at - (task.tries.failing_since or refusal.at) >= MAX_REFUSAL_DURATION:
         return _stop_for_refusal(status, refusal.reason)
-    retry_at = Instant(refusal.at + compute_retry_delay(MIN_RETRY_DELAY, failures))
+    retry_at = Instant(refusal.at + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
     return postpone_or_give_up(
         task, RetryLater(refusal.reason, refusal.at, retry_at, uncertain=False)
     )

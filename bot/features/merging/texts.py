@@ -150,9 +150,11 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
 def explain_note(
     note: MergeNote, pull: IssueId, audience: Audience, language: Language
 ) -> Markdown:
-    """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. Hidden items are not named."""
+    """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. It tells nothing of hidden items."""
     say = TEXTS[language]
     visible = [item for item in note.items if audience.can_see_item(item)]
+    if len(visible) < len(note.items) and (note.names or note.commit):
+        return say.hidden_reason()
     values = _NoteValues(
         pull=str(get_issue_ref(audience.state, pull)),
         names=note.names,

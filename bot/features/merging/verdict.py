@@ -168,6 +168,12 @@ async def _judge_in_advance(
         checks = await fetch_pull_checks(remote_pull, remote)
         if hold := find_check_hold(candidate, remote_pull, checks):
             return hold
+        # While ecos's own gate is open, GitHub's state says nothing about the other checks and rules.
+        is_objected = (
+            remote_pull.mergeable_state in ("unstable", "blocked") and not checks.results.open_gates
+        )
+        if is_objected and (hold := judge_merge_state(candidate, remote_pull, checks)):
+            return hold
     return await judge_unread_words(candidate, remote)
 
 

@@ -60,13 +60,17 @@ class MergeWatcher(FeatureWorker):
                 try:
                     await _advance_request(item, context)
                 except Outage as outage:
-                    context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
+                    _warn_of_outage(outage, context)
             await changed.wait(Instant(context.now + pause) if unfinished else None)
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
             has_changed |= PULL_TESTS.of(context.state) is not tests
             pause = (
                 MIN_POLL_INTERVAL_MS if has_changed else min(pause * 3 // 2, MAX_POLL_INTERVAL_MS)
             )
+
+
+def _warn_of_outage(outage: Outage, context: WorkerContext) -> None:
+    context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
 
 
 async def _advance_request(item: IssueId, context: WorkerContext) -> None:
@@ -113,9 +117,12 @@ async def _judge_waiting_pulls(
         return
     audience = Audience(state, context.words, context.pages, None, context.now)
     for pinned in request.waiting_pulls:
-        verdict = await judge_candidate(
-            MergeCandidate(request, pinned, audience, context.now), context.send
-        )
+        candidate = MergeCandidate(request, pinned, audience, context.now)
+        try:
+            verdict = await judge_candidate(candidate, context.send)
+        except Outage as outage:  # It may concern only this pull request.
+            _warn_of_outage(outage, context)
+            continue
         if is_inherited and not isinstance(verdict, Merged):
             verdict = Hold(MergeStage.MOVED)
         if not (isinstance(verdict, Hold) and verdict.is_wait):

@@ -7,6 +7,7 @@ nothing.
 import dataclasses
 from collections.abc import Awaitable, Callable
 from functools import partial
+from itertools import pairwise
 
 from bot.errors import Outage
 from bot.features.merging.candidate import (
@@ -59,9 +60,9 @@ from bot.state.pending import PendingAction
 from bot.vocabulary import Duration, Index, Instant, IssueId
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 
-MAX_VERDICT_AGE = Duration(60_000)
-"""How long after its step was judged a write may still be sent. After a sleep or a restore, the watcher
-decides anew.
+MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
+"""The longest pause between a verdict and the reads of its write, or between two of those. After a sleep or a
+restore, the watcher decides anew.
 """
 
 
@@ -143,7 +144,8 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
     if send_step is None or not (action.is_draft or verdict == expected):
         return NOTHING_SENT
-    if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
+    pauses = (end - start for start, end in pairwise([action.judged_at, *response_times]))
+    if max(pauses) > MAX_PAUSE_BEFORE_WRITE:
         return NOTHING_SENT
     return await send_step(task)
 

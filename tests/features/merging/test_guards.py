@@ -7,16 +7,21 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.merging.arguments import RequestMerge
 from bot.features.merging.facts import REQUEST_LIFETIME
-from bot.features.merging.write import is_merge_under_way
+from bot.features.merging.write import list_pending_merges
 from bot.features.standing_back.facts import RivalSeen
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status, TimeoutBefore
 from bot.record.payload import Received
 from bot.state.check_judge import CheckOutcome, classify_conclusion
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import Instant
-from tests.features.merging.desk import FIRST, MergeHarness
-from tests.features.merging.merging_harness import retarget, start_waiting
+from tests.features.merging.desk import FIRST, THIRD, MergeHarness
+from tests.features.merging.merging_harness import (
+    push_to_main,
+    retarget,
+    start_waiting,
+    wait_for_merge_call,
+)
 from tests.replica.harness import parse_issue_name
 
 REPO, NUMBER = parse_issue_name(FIRST).repo, parse_issue_name(FIRST).number
@@ -34,9 +39,26 @@ def fail_checks(desk):
     desk.end_checks(FIRST, conclusion="failure")
 
 
-def convert_to_draft(desk):
+def change_during_write(desk, change, path_part, monkeypatch):
+    """Call ``change`` once, at the first request for ``path_part`` after ecos has decided to merge."""
+    handle_request = desk.world.handle
+    changes = [change]
+
+    def change_and_handle(request, now):
+        if changes and path_part in request.path and list_pending_merges(desk.state):
+            changes.pop()(desk)
+        return handle_request(request, now)
+
+    monkeypatch.setattr(desk.world, "handle", change_and_handle)
+
+
+def add_conflict(desk):
+    push_to_main(desk, FIRST, "a.py")
+
+
+def convert_to_draft(desk, name=FIRST):
     store = desk.world.store
-    pull = store.issues[desk.id(FIRST)]
+    pull = store.issues[desk.id(name)]
     draft = replace(pull, branch=replace(pull.branch, draft=True))
     desk.world.store = replace(store, issues=store.issues.set(pull.at, draft))
 
@@ -143,19 +165,12 @@ def test_merge_takes_no_pull_request_of_the_plan_that_the_person_was_not_shown()
         (fail_checks, "/pulls/", "checks-failed"),
         (change_base, "/check-runs", "retargeted"),
         (push, "/merge", "new-commit"),
+        (add_conflict, "/merge", "conflict"),
     ],
 )
 def test_change_between_the_calls_of_a_merge_stops_it(change, path_part, stage, monkeypatch):
     desk = MergeHarness()
-    handle_request = desk.world.handle
-    changes = [change]
-
-    def change_and_handle(request, now):
-        if changes and path_part in request.path and is_merge_under_way(desk.id(FIRST), desk.state):
-            changes.pop()(desk)
-        return handle_request(request, now)
-
-    monkeypatch.setattr(desk.world, "handle", change_and_handle)
+    change_during_write(desk, change, path_part, monkeypatch)
     desk.merge(FIRST)
 
     assert desk.list_merged() == []
@@ -175,3 +190,49 @@ def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(405), "PUT", "/merge"),)))
     desk.merge()
     assert desk.list_stages() == ["refused", "dependency", "dependency"]
+
+
+def test_dependent_that_becomes_a_draft_during_the_write_holds_its_library(monkeypatch):
+    desk = MergeHarness()
+    change_during_write(desk, lambda _: convert_to_draft(desk, THIRD), "/pulls/", monkeypatch)
+    desk.merge()
+    assert desk.list_merged() == []
+
+
+def test_retry_of_a_merge_does_not_outlive_the_request_that_overrode_its_checks():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    fail_checks(desk)
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST), despite_checks=True))
+    wait_for_merge_call(desk)
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == ["checks-failed"]
+
+
+def test_merge_is_sent_although_each_answer_of_github_takes_seconds():
+    desk = MergeHarness()
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
+    desk.course = replace(desk.course, round_trip=4_000)
+    desk.settle()
+    desk.settle()
+    assert desk.list_merged() == [FIRST]
+
+
+@pytest.mark.parametrize("is_skipped", [True, False])
+def test_many_drafts_without_their_tests_do_not_vouch_for_each_other(is_skipped):
+    desk = MergeHarness()
+    desk.end_checks(FIRST)
+    desk.merge(FIRST)
+    plan = desk.open("anna", REPO.name, "The next plan")
+    for number in range(950, 956):
+        files = {f"{number}.py": "1"}
+        desk.act(
+            acts.OpenPull(
+                "anna", REPO, "Work", f"Part of gerivdb/{plan}", number, files, draft=True
+            )
+        )
+        if is_skipped:
+            desk.end_checks(f"{REPO.name}#{number}", conclusion="skipped")
+    desk.settle()
+    desk.ask(RequestMerge(plan, desk.list_shown(plan)))
+    desk.wait(45_000)
+    assert desk.list_stages(plan) == ["waiting"] * 6

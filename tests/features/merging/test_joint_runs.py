@@ -137,8 +137,8 @@ def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
         harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", parse_issue_name(pull).number))
     harness.settle()
-    request_merge(harness, pull)
     harness.says("anna", pull, "/ecos repair")
+    request_merge(harness, pull)
     assert harness.next().job is None
     harness.ask(RequestMerge(pull, cancel=True))
     assert harness.job().turn

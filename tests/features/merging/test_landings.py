@@ -8,7 +8,7 @@ from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
 from bot.state.feature_tables.landings import LANDINGS
-from bot.vocabulary import DAY, Language
+from bot.vocabulary import DAY, Language, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.merging.desk import FIRST, PULLS, SECOND, MergeHarness
@@ -194,3 +194,16 @@ def test_dependent_waits_while_github_does_not_show_the_new_main():
     merge_library(desk)
     desk.wait(60_000)
     assert desk.list_merged() == [FIRST]
+
+
+def test_red_check_of_a_private_library_is_not_named_in_a_public_thread():
+    desk = MergeHarness()
+    vault = RepoName("gerivdb", "Vault")
+    desk.act(acts.OpenPull("anna", vault, "First", f"Blocks gerivdb/{FIRST}", 900, {"a": "1"}))
+    desk.settle()
+    desk.merge("Vault#900")
+    desk.act(acts.SetStatus("anna", vault, "secret-product", "failure"))
+    desk.settle()
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == ["dependency"]
+    assert "secret-product" not in desk.read_thread(FIRST)

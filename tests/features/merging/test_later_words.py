@@ -126,7 +126,7 @@ def test_merge_waits_for_a_command_that_ecos_has_not_heard_of(place):
 
     held_back = pass_check_before_ecos_hears(desk)
     assert desk.list_merged() == []
-    assert "the new command on" in desk.ask(ListMerge(desk.plan)).request[0].note
+    assert any("the new command on" in row.note for row in desk.ask(ListMerge(desk.plan)).request)
 
     for webhook in held_back:
         desk.receive(webhook)

@@ -164,6 +164,8 @@ def test_merging_as_an_app_requires_contents_write_permission(draft):
 )
 def test_merge_squashes_with_title_and_body_when_merge_commits_are_not_allowed(settings):
     desk = MergeHarness(store=build_store(**settings))
+    desk.rewrite("anna", FIRST, f"{desk.text(FIRST)}\nCloses gerivdb/WAZAA#31")
+    desk.settle()
     desk.merge(FIRST)
     store = desk.world.store
     made = store.commits[store.issues[desk.id(FIRST)].branch.merged]

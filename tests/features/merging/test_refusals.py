@@ -3,7 +3,6 @@
 import pytest
 
 from bot.features.merging.arguments import ListMerge
-from bot.features.merging.sending import MAX_TRIES_AFTER_REFUSAL
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.features.merging.desk import FIRST, MergeHarness
 
@@ -31,7 +30,7 @@ def test_passing_refusal_is_tried_again(call, refusal):
 
 @pytest.mark.parametrize(("call", "refusal"), PASSING_REFUSALS)
 def test_refusal_that_does_not_pass_ends_the_merge_with_its_words(call, refusal):
-    _, row = merge_against(call, refusal, times=MAX_TRIES_AFTER_REFUSAL + 1)
+    _, row = merge_against(call, refusal, times=100)
     assert row.stage == "refused"
     assert refusal.message in row.note
 

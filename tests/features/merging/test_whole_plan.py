@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutBefore
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status, TimeoutBefore
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
 from tests.features.merging.merging_harness import (
     list_notes,
@@ -128,3 +128,23 @@ def test_later_word_about_a_dependent_holds_the_library_before_ecos_has_heard_it
         desk.do(acts.Review, THIRD, "No", verdict="changes_requested", by="tom")
     desk.settle()
     assert desk.list_merged() == []
+
+
+def test_failed_check_of_a_dependent_holds_its_library_although_the_token_may_not_read_it():
+    desk = MergeHarness(polls=True)
+    desk.world.faults = FaultPlan(token_lacks=("checks=read",))
+    desk.act(acts.EndCheck("anna", parse_issue_name(THIRD).repo, "tests", "failure", 900))
+    desk.merge()
+    assert desk.list_merged() == []
+    assert "may not read all checks" in list_notes(desk)[THIRD]
+
+
+def test_pull_request_that_github_fails_to_show_holds_no_unrelated_one():
+    desk = MergeHarness()
+    unrelated = add_pull_to_plan(desk)
+    desk.start_checks(FIRST, unrelated)
+    desk.merge()
+    desk.world.faults = FaultPlan(rules=(Rule(Status(500), "GET", "/pulls/900$", 1_000),))
+    desk.end_status(unrelated)
+    desk.settle()
+    assert desk.list_merged() == [unrelated]

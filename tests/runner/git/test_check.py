@@ -234,7 +234,7 @@ async def test_changed_file_is_refused_only_for_a_problem_that_github_does_not_h
 ):
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
     monkeypatch.setattr(check, "_BATCH_BYTES", 100)
-    address = "file:///work/.git/ecos-served/7"
+    address = "file:///tree/.git/ecos-served/7"
     known = {".env": "A=1", "big.bin": "x" * 1_001, "key.pem": KEY_HEADING, "old.lock": address}
     origin.push("main", known | {"keys.py": KEY, "notes.md": MARKERS})
     work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
