@@ -106,12 +106,13 @@ pytest: setup ## only run the tests
 	@MAKEFLAGS= $(PYTEST)
 
 # The folders of tests/ in each part. `rest` has all that no other part has.
-LONG_PARTS := simulation replica properties processes groups windows rest
+LONG_PARTS := simulation replica properties processes groups merges windows rest
 FOLDERS.simulation := lab/simulation consensus
 FOLDERS.replica := replica orchestrator promises
 FOLDERS.properties := properties work record state text fuzz
 FOLDERS.processes := end_to_end cli
 FOLDERS.groups := faults cluster log api messaging features/sessions
+FOLDERS.merges := runner/mornings
 PATHS = $(addprefix tests/,$(FOLDERS.$(1)))
 REST = $(addprefix --ignore=,$(foreach part,$(LONG_PARTS),$(call PATHS,$(part))))
 PARTS ?= $(LONG_PARTS)

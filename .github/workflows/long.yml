@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [simulation, replica, properties, processes, groups, windows, rest]
+        part: [simulation, replica, properties, processes, groups, merges, windows, rest]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

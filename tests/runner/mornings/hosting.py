@@ -1,0 +1,90 @@
+"""Git as people and the oracle use it. Each call blocks, so that GitHub does not change meanwhile."""
+
+import subprocess
+from dataclasses import dataclass, replace
+from pathlib import Path
+from tempfile import mkdtemp
+
+from bot.lab.runs.lab import OWNER, REVIEWER, Lab
+from bot.lab.runs.person import name_of
+from bot.vocabulary import RepoName
+from tests.runner.git.origin import run_git_command
+from tests.runner.mornings.project import EDITING_FUNCTIONS, LIBRARY, TEST_SCRIPT
+
+
+@dataclass
+class Hosting:
+    """The repositories and pull requests of the simulated GitHub."""
+
+    lab: Lab
+
+    @property
+    def store(self):
+        return self.lab.stage.world.store
+
+    def get_id(self, repository):
+        return self.store.names[RepoName(OWNER, repository)]
+
+    def get_repository(self, pull):
+        return self.store.repositories[pull.at.repo].name
+
+    def get_name(self, pull):
+        return name_of(self.store, pull.at)
+
+    def list_open_pulls(self):
+        pulls = [item for item in self.store.issues.values() if item.branch and item.open]
+        return sorted(pulls, key=lambda pull: pull.at)
+
+    def find_unmerged_pull(self, task):
+        """Return the open pull request that would bring the work on ``task``, if there is one."""
+        if task.file in self.lab.files(task.repository):
+            return None
+        pulls = self.list_open_pulls()
+        return next((pull for pull in pulls if task.file in self.read_files(pull)), None)
+
+    def read_files(self, pull):
+        return self.store.commits[pull.branch.head].files
+
+    def allow_squash(self, pull_name):
+        store = self.store
+        repo = self.lab.issue(pull_name).at.repo
+        changed = replace(store.repositories[repo], merge_methods=("squash",))
+        self.lab.stage.world.store = replace(
+            store, repositories=store.repositories.set(repo, changed)
+        )
+
+    def clone(self, repository, branch="main", parent=None):
+        parent = parent or Path(mkdtemp(dir=self.lab.folder))
+        repo = self.get_id(repository)
+        self.lab.git.write_branches(repo)
+        source = str(self.lab.git.git.path(repo))
+        options = ("--shared", "--template=", "--branch", branch)
+        run_git_command(parent, "clone", *options, source, repository)
+        return parent / repository
+
+    def push(self, checkout):
+        """Push the branch of ``checkout`` by force, as the reviewer."""
+        run_git_command(checkout, "push", "--force", "origin", "HEAD")
+        reviewer = self.store.logins[REVIEWER]
+        self.lab.git.people.add(reviewer)
+        self.lab.git._read_branches(self.get_id(checkout.name), reviewer)
+
+    def push_edit(self, repository, script, branch="main"):
+        checkout = self.clone(repository, branch)
+        subprocess.run(("sh", "-c", EDITING_FUNCTIONS + script), cwd=checkout, check=True)
+        run_git_command(checkout, "add", "--all")
+        run_git_command(checkout, "commit", "--allow-empty", "-m", "Edit by hand")
+        self.push(checkout)
+
+    def test_fresh_clone(self, repository):
+        """Run the tests in a fresh clone of the default branch. Return their failure, or "" if they pass."""
+        checkout = self.clone(repository)
+        if (checkout / ".gitmodules").exists():
+            pin = run_git_command(checkout, "rev-parse", f"HEAD:{LIBRARY}")
+            run_git_command(self.clone(LIBRARY, parent=checkout), "checkout", pin)
+        elif repository != LIBRARY:
+            self.clone(LIBRARY, parent=checkout.parent)
+        tests = subprocess.run(
+            ("sh", "-c", TEST_SCRIPT), cwd=checkout, capture_output=True, text=True, check=False
+        )
+        return f"{tests.stdout.strip()} (exit {tests.returncode})" if tests.returncode else ""

@@ -1,0 +1,275 @@
+"""Plays one seed: agents do two plans at night, and in the morning a person has them merged amid mishaps.
+
+The seed fixes the set-up and the kinds of mishaps. Their exact moments also depend on the speed of the machine.
+"""
+
+import asyncio
+import json
+import re
+import time
+from collections import Counter
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from random import Random
+
+from bot.errors import Outage
+from bot.features.merging.write import MergePull
+from bot.features.runs import arguments as runs
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.operations import CHORES, TOGETHER
+from bot.lab.demo.polling import PACE, PollAs
+from bot.lab.demo.rest import asleep
+from bot.lab.demo.run import Variant
+from bot.lab.demo.timeouts import TIMEOUTS
+from bot.lab.runs.lab import PROFILE, STILL_S, shop
+from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule
+from bot.lab.sandbox.model.records import MERGE_METHODS
+from bot.runner.agents.profiles import RepositorySteps
+from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.slots import AgentRunner
+from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.system.tasks import cancel_and_wait
+from tests.runner.machine import open_machine
+from tests.runner.mornings.direct_reads import read_without_http
+from tests.runner.mornings.hosting import Hosting
+from tests.runner.mornings.mishaps import MISHAPS, People
+from tests.runner.mornings.oracle import Oracle
+from tests.runner.mornings.project import (
+    LIBRARY,
+    PLANS,
+    REPOSITORIES,
+    TEST_SCRIPT,
+    build_agent_script,
+    draw_tasks,
+)
+from tests.runner.mornings.user import User
+from tests.runner.sweep.network import GIT_PUSH, Network, Way
+
+MAX_ROUNDS = 10
+"""How often the user comes back to see what ecos says."""
+GLANCE_SECONDS = 0.04
+BUSY_GLANCE_SECONDS = 0.7
+LEAP_MS = 8_000
+CALM_LEAPS = 4
+"""After so many leaps of the clock without a change, it is the user's turn."""
+MAX_WAITING_LEAPS = 16
+"""The same while a request to merge waits."""
+_POLLING = replace(PACE, active=15_000, quiet=15_000, repositories=600_000)
+_TIMEOUTS = replace(TIMEOUTS, polling=_POLLING, loop=replace(TIMEOUTS.loop, roll_up_gap=600_000))
+"""Frequent polls and roll-ups would take most of the time."""
+
+
+class Morning:
+    """One run. It prints what happens, which pytest shows after a failure."""
+
+    def __init__(self, seed):
+        self._counts = Counter()
+        dice = self._dice = Random(seed)
+        self._method = MERGE_METHODS[seed % len(MERGE_METHODS)]
+        self._has_pin = dice.random() < 0.25
+        self._poll = PollAs.TOKEN if dice.random() < 0.4 else None
+        self._tasks = draw_tasks(dice)
+        self._mishaps = [MISHAPS[seed % len(MISHAPS)], dice.choice(MISHAPS)]
+        self._changes_until_mishap = dice.randrange(12)
+        self._raced_merge = dice.randrange(12)
+        """The number of merges before the one that a push overtakes. Most runs have fewer."""
+        self._fault_dice = Random(dice.random())
+        self._faults = ["lost answer"] * 3 + ["kill of the bot", "kill of the runner"]
+        dice.shuffle(self._faults)
+        self._is_morning = False
+        self._progress = None
+
+    def _note(self, what, detail=""):
+        self._counts[what] += 1
+        print(f"{what}: {detail}")
+
+    async def play(self, folder):
+        shared = [[f"shop/{name}" for name in REPOSITORIES]]
+        policy = {"share_code": shared, "merge": True, "master_issues": PLANS}
+        story = shop(*REPOSITORIES, policy=policy, merge_methods=(self._method,))
+        print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}")
+        async with open_machine(
+            folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)
+        ) as machine:
+            await self._prepare(machine)
+            self._start_runner()
+            try:
+                await self._let_ecos_work()
+                assert all(map(self._hosting.find_unmerged_pull, self._tasks))
+                await self._merge_plans()
+            finally:
+                await cancel_and_wait(self._running)
+                self._print_comments()
+
+    async def _prepare(self, machine):
+        self._machine = machine
+        lab = self._lab = machine.lab
+        hosting = self._hosting = Hosting(lab)
+        self._oracle = Oracle(hosting, self._tasks)
+        self._people = People(hosting, self._oracle, self._dice)
+        await read_without_http(lab.stage)
+        for repository in REPOSITORIES:
+            hosting.push_edit(repository, "write defs/core.1 'core 1'")
+        steps = dict.fromkeys(("shop/web", "shop/cli"), RepositorySteps(siblings=("shop/api",)))
+        if self._has_pin:
+            add_submodule(lab, hosting.get_id("web"), hosting.get_id(LIBRARY))
+            steps["shop/web"] = RepositorySteps(setup=(SETUP_COMMAND,))
+        agent = ("sh", "-c", build_agent_script(self._tasks, has_pin=self._has_pin))
+        self._test_log = lab.folder / "test-runs"
+        self._test_log.touch()
+        test = ("sh", "-c", f'echo >> "{self._test_log}"{TEST_SCRIPT}')
+        machine.configure(command=agent, test=(test,), repositories=steps)
+        for plan in PLANS:
+            assert lab.open(LIBRARY, "A plan") == plan
+        for task in self._tasks:
+            blocker = f"Depends-On: {task.builds_on.issue}" if task.builds_on else ""
+            lab.open(task.repository, f"Add {task.name}", f"Part-Of: {task.plan}\n{blocker}")
+        while len(lab.stage.run.bot.state.items) < len(hosting.store.issues):
+            if asleep(lab.stage.bot, lab.stage.box):
+                lab.skip(LEAP_MS)
+            await asyncio.sleep(GLANCE_SECONDS)
+        for plan in PLANS:
+            await machine.parts.bot.call(TOGETHER, runs.Together(plan))
+        world = lab.stage.world
+        world.handle = partial(self._watch_for_merge, world.handle)
+        Network(self._choose_fault).connect(machine)
+
+    def _start_runner(self):
+        parts = self._machine.parts
+        workspaces = WorkspaceStore(parts.folder.work_folder, parts.pulls, parts.environment)
+        parts = replace(parts, workspaces=workspaces, report=self._report)
+        self._running = asyncio.create_task(AgentRunner(parts, runs.Next(PROFILE, "laptop")).run())
+
+    def _report(self, event):
+        if event.ending or event.event == "notice":
+            print("  runner:", event.item or "", event.ending or "", event.detail)
+
+    def _choose_fault(self, kind):
+        """Let the next fault strike a write, which is done although its sender never hears of it."""
+        is_write = kind == GIT_PUSH or re.match(
+            r"(bot|runner) P(?!OST /graphql (?!mark))|rpc runs\.(end|report)", kind
+        )
+        if not (self._is_morning and self._faults and is_write):
+            return None
+        if self._fault_dice.random() > (0.05 if kind.startswith(("bot PO", "bot PA")) else 0.3):
+            return None
+        fault = self._faults.pop()
+        self._note(fault, kind)
+        if fault == "kill of the bot":
+            self._lab.stage.bot.kill()
+        elif fault == "kill of the runner":
+            self._running.cancel()
+        return Way.LOST
+
+    def _watch_for_merge(self, handle, request, _):
+        """Answer a request to GitHub, and let the oracle judge a merge before anything else happens."""
+        path = re.fullmatch(r"/repos/shop/(\w+)/pulls/(\d+)/merge", request.path)
+        if request.method != "PUT" or path is None:
+            self._notice_change()
+            return handle(request, self._lab.stage.clock())
+        repository, number = path.groups()
+        name = f"shop/{repository}#{number}"
+        was_open = self._lab.issue(name).open
+        is_raced = was_open and self._counts["merge"] == self._raced_merge
+        if is_raced:
+            self._hosting.push_edit(repository, "bump core")
+            # GitHub itself refuses a merge in the first moments after a push.
+            self._lab.stage.clock.leap(self._lab.stage.clock() + LEAP_MS)
+        answer = handle(request, self._lab.stage.clock())
+        pull = self._lab.issue(name)
+        if was_open and pull.merged_at:
+            self._note("merge", f"{name} by {json.loads(request.body)['merge_method']}")
+            self._oracle.judge_merge(pull, was_raced=is_raced)
+            if is_raced:
+                self._note("push after the last read", name)
+                self._hosting.push_edit(repository, "mend defs/")
+        return answer
+
+    async def _merge_plans(self):
+        self._is_morning = True
+        if self._changes_until_mishap == 0:
+            self._play_mishap()
+            await self._let_ecos_work()
+        for _ in range(MAX_ROUNDS):
+            with suppress(Outage):  # The bot was killed, and the user comes back later.
+                await User(self._machine, self._people).take_turn()
+            await self._let_ecos_work()
+            if self._oracle.is_finished():
+                break
+        assert self._oracle.is_finished(), "The plans stall."
+        self._oracle.check_end()
+        merged = [item for item in self._hosting.store.issues.values() if item.merged_at]
+        assert len(merged) == self._counts["merge"], "The oracle has missed a merge."
+        assert not self._mishaps[1:], "Nobody has disturbed the merges."
+
+    def _play_mishap(self):
+        find_pull = self._hosting.find_unmerged_pull
+        tasks = [
+            task for task in self._tasks if task not in self._oracle.dropped and find_pull(task)
+        ]
+        if tasks and self._mishaps:
+            task = self._dice.choice(tasks)
+            mishap = self._mishaps.pop(0)
+            self._note(mishap.__name__.replace("_", " "), task.issue)
+            mishap(self._people, task, find_pull(task))
+        self._changes_until_mishap = self._dice.randint(1, 10)
+
+    def _notice_change(self):
+        """Count a change on GitHub, of a request or of the runner's work, and play a mishap that is due."""
+        bot = self._lab.stage.bot
+        store = self._hosting.store
+        state = bot.run.bot.state
+        attempts = get_profile_account(PROFILE, state).running
+        test_runs = self._test_log.stat().st_size
+        progress = (store.tips, store.issues, MERGE_REQUESTS.of(state), attempts, test_runs)
+        if progress != self._progress:
+            self._progress = progress
+            self._leaps = 0
+            self._changed_at = time.monotonic()
+            self._changes_until_mishap -= self._is_morning
+            self._oracle.judge_issues()
+        # What comes between the last read and the merge is the exception, which has its own mishap.
+        actions = (pending.action for pending in state.outbox.values())
+        is_merging = any(
+            isinstance(action, MergePull) and not action.is_draft for action in actions
+        )
+        if self._is_morning and self._changes_until_mishap <= 0 and bot.up and not is_merging:
+            self._play_mishap()
+
+    async def _let_ecos_work(self):
+        """Skip waits until nothing happens without the user."""
+        stage = self._lab.stage
+        self._leaps = 0
+        while True:
+            await asyncio.sleep(GLANCE_SECONDS)
+            await stage.bot.mind()
+            if self._running.done():
+                assert self._running.cancelled(), self._running.result()
+                self._start_runner()
+            self._notice_change()
+            assert not self._oracle.violations, self._oracle.violations
+            assert time.monotonic() < self._changed_at + STILL_S, "ecos is busy, but gets nowhere."
+            if not asleep(stage.bot, stage.box):
+                continue
+            state = stage.run.bot.state
+            if get_profile_account(PROFILE, state).running or await self._has_chores():
+                await asyncio.sleep(BUSY_GLANCE_SECONDS)
+            elif asleep(stage.bot, stage.box) and stage.run.bot.state.applied == state.applied:
+                is_waiting = any(not row.is_reported for row in MERGE_REQUESTS.of(state).values())
+                if self._leaps >= (MAX_WAITING_LEAPS if is_waiting else CALM_LEAPS):
+                    return
+                self._leaps += 1
+                self._lab.skip(LEAP_MS)
+
+    async def _has_chores(self):
+        return bool(
+            (await self._machine.parts.bot.call_with_retry(CHORES, ListChores())).list_all()
+        )
+
+    def _print_comments(self):
+        store = self._hosting.store
+        for comment in sorted(store.comments.values(), key=lambda comment: comment.id):
+            text = re.sub(r"\(http\S*\)|\\", "", " ".join(comment.body.split()))
+            print(f"comment on {self._hosting.get_name(store.issues[comment.on])}: {text[:600]}")

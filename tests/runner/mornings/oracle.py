@@ -1,0 +1,69 @@
+"""Judges what ecos did by git and GitHub alone. It reads nothing of the bot's state."""
+
+from dataclasses import dataclass, field
+
+from bot.lab.sandbox.model.records import Issue
+from bot.vocabulary import IssueId
+from tests.runner.mornings.hosting import Hosting
+from tests.runner.mornings.project import PLANS, REPOSITORIES, Task
+
+RACE_WORDS = "was not tested before the merge"
+
+
+@dataclass
+class Oracle:
+    """What people have said, and where ecos has gone against that."""
+
+    hosting: Hosting
+    tasks: tuple[Task, ...]
+    dropped: set[Task] = field(default_factory=set)
+    wishes: dict[str, tuple[IssueId, Task | None]] = field(default_factory=dict)
+    """The files that people have asked for and not yet seen, with the pull request, and any issue they named."""
+    raced_pulls: list[Issue] = field(default_factory=list)
+    """The pull requests whose base got a push between ecos's last read and its merge."""
+    violations: list[str] = field(default_factory=list)
+
+    def judge_merge(self, pull, *, was_raced):
+        """Look at the default branch into which ecos has just merged ``pull``."""
+        hosting = self.hosting
+        repository = hosting.get_repository(pull)
+        problems = []
+        if was_raced:
+            self.raced_pulls.append(pull)
+        elif failure := hosting.test_fresh_clone(repository):
+            problems.append(f"a fresh clone fails: {failure}")
+        files = hosting.lab.files(repository)
+        problems += [
+            f"main has the dropped {task.file}" for task in self.dropped if task.file in files
+        ]
+        for wish, (asked_at, task) in self.wishes.items():
+            if asked_at == pull.at and wish not in files and task not in self.dropped:
+                problems.append(f"main lacks the requested {wish}")
+        name = hosting.get_name(pull)
+        self.violations += [f"After the merge of {name}, {problem}." for problem in problems]
+
+    def judge_issues(self):
+        lab = self.hosting.lab
+        for pull in self.hosting.list_open_pulls():
+            for path in self.hosting.read_files(pull):
+                self.wishes.pop(path, None)
+        for task in self.tasks:
+            issue = lab.issue(task.issue)
+            is_rejected = task in self.dropped and issue.reason in ("not_planned", "duplicate")
+            if not (issue.open or is_rejected or task.file in lab.files(task.repository)):
+                self.violations.append(f"{task.issue} is closed without its work.")
+
+    def is_finished(self):
+        return self.hosting.lab.is_closed(*(task.issue for task in self.tasks))
+
+    def check_end(self):
+        assert not self.hosting.lab.git.forbidden, self.hosting.lab.git.forbidden
+        for repository in REPOSITORIES:
+            assert not self.hosting.test_fresh_clone(repository)
+        for pull in self.raced_pulls:
+            name = self.hosting.get_name(pull)
+            comments = [text for item in (*PLANS, name) for text in self.hosting.lab.comments(item)]
+            lines = "\n".join(comments).splitlines()
+            assert any(RACE_WORDS in line and pull.branch.merged[:7] in line for line in lines), (
+                f"The push just before the merge of {name} is not reported."
+            )

@@ -1,0 +1,86 @@
+"""The user, who reads the brief and the list of ``ecos merge``, and does only what these say."""
+
+import asyncio
+import re
+from contextlib import suppress
+from dataclasses import dataclass
+
+from bot.cli.client.service import fetch_bot_report, read_live_facts
+from bot.errors import UserMistake
+from bot.features.awareness.needs import describe_entry, list_needs
+from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.orchestrator.say.audience import Audience
+from tests.runner.machine import RunnerMachine
+from tests.runner.mornings.mishaps import People
+from tests.runner.mornings.project import PLANS
+
+
+@dataclass
+class User:
+    """Never overrides a check, and merges nothing by hand. The methods raise Outage while the bot is down."""
+
+    machine: RunnerMachine
+    people: People
+
+    async def take_turn(self):
+        lines = await self._read_brief()
+        if not ([*filter(self._follow_advice, lines)] or [*filter(self._remove_dependency, lines)]):
+            for plan in self.people.dice.sample(PLANS, k=len(PLANS)):
+                await self._ask_for_merge(plan)
+
+    async def _read_brief(self):
+        lab = self.machine.lab
+        report = await asyncio.to_thread(fetch_bot_report, lab.environment())
+        audience = Audience(lab.stage.run.bot.state, lambda _: "", "", None, lab.stage.clock())
+        needs = list_needs(audience, read_live_facts(report))
+        return [describe_entry(entry, audience) for entry in needs]
+
+    def _follow_advice(self, line):
+        """Return whether ``line`` asked for something, which is now done."""
+        print(f"  ecos says: {line}")
+        people = self.people
+        for task in people.oracle.tasks:
+            commands = re.findall(
+                rf"""ecos (drop|release) ["']?(?:shop/)?{task.repository}#{task.number}\b""", line
+            )
+            if not commands:
+                continue
+            command = people.dice.choice(commands)
+            print(f"the user answers: {command} {task.issue}")
+            if command == "drop":
+                people.drop(task, None)
+            else:
+                self.machine.lab.comment(task.issue, "/ecos release")
+            return True
+        return False
+
+    def _remove_dependency(self, line):
+        if found := re.match(
+            r"(\S+) waits for (\S+), which was dropped.*Remove the dependency", line
+        ):
+            print(f"the user unlinks {found[1]}")
+            self.machine.lab.comment(f"shop/{found[1]}", f"/ecos unlink shop/{found[2]}")
+        return bool(found)
+
+    async def _ask_for_merge(self, plan):
+        bot = self.machine.parts.bot
+        listed = await bot.call(LIST_OPERATION, ListMerge(plan))
+        rows = (*listed.left_out, *listed.warnings, *(listed.request if listed.is_running else ()))
+        if any(self._follow_advice(row.note) for row in rows):
+            return
+        for part in ("request", "pulls", "left_out", "warnings"):
+            for row in getattr(listed, part):
+                print(f"  {plan}, {part}: {row.item} {row.stage} {row.note}")
+        for row in listed.request:
+            if "can't be rebased" in row.note:  # A merge commit has resolved a conflict.
+                self.people.hosting.allow_squash(row.item)
+        is_change_missing = any(
+            "request for changes" in row.note or "being repaired" in row.note
+            for row in listed.warnings
+        )
+        if listed.pulls and not (listed.is_running or is_change_missing):
+            shown = tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)
+            with suppress(UserMistake):  # A pull request has just changed.
+                await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown))
+                print(f"the user asks to merge {plan}")
