@@ -55,6 +55,8 @@ class Message:
     """Whether the message is posted later if the thread has reached its hourly limit. Other messages are dropped."""
     failed: ClassVar[bool] = False
     """Whether the message says why a command did nothing."""
+    omits_hidden_items: ClassVar[bool] = False
+    """Whether its renderer leaves out hidden items. Any other message that has one is not shown at all."""
 
     @property
     def answered_question_key(self) -> str:

@@ -1,6 +1,6 @@
 """The replies about merging, and the descriptions of its log entries for `ecos why`."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from enum import StrEnum
 from typing import ClassVar
 
@@ -68,6 +68,8 @@ class MergeAccepted(Message):
 class MergeCancelled(Message):
     """The reply to ``/ecos merge --cancel``."""
 
+    omits_hidden_items: ClassVar[bool] = True
+
     had_request: bool
     ended: tuple[PinnedPull, ...] = ()
     """The pull requests of the request that were merged or stopped before the cancellation."""
@@ -78,6 +80,7 @@ class MergeFinished(Message):
     """The final report of a request, which says what was merged and what was not."""
 
     waits: ClassVar[bool] = True
+    omits_hidden_items: ClassVar[bool] = True
 
     item: IssueId
     pulls: tuple[PinnedPull, ...]
@@ -284,7 +287,7 @@ def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
     return f"{link} {remark}" if remark else link
 
 
-def _render_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
+def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
     merged = [
@@ -297,7 +300,8 @@ def _render_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
         for pinned in pulls
         if pinned.stage is not MergeStage.MERGED
     ]
-    report = _render_titled_list(say.merged(), merged, audience) or f"{say.none_merged()}\n\n"
+    without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
+    report = _render_titled_list(say.merged(), merged, audience) or f"{without_merges}\n\n"
     if stopped:
         report += f"{_render_titled_list(say.not_merged(), stopped, audience)}{say.how_to_go_on()}"
     return report.strip()

@@ -85,7 +85,8 @@ def render_reply(messages: tuple[Message, ...], audience: Audience) -> str:
 
 def _render_message(message: Message, audience: Audience) -> str:
     """Render one message. If an item in it is hidden by now, say instead that there is no such item."""
-    if not all(audience.can_see_item(item) for item in _find_items_in(message)):
+    items = () if message.omits_hidden_items else _find_items_in(message)
+    if not all(map(audience.can_see_item, items)):
         return TEXTS[audience.language].no_such_item()  # it was hidden after the decision
     return index_renderers_by_type()[type(message)].text(message, audience)
 

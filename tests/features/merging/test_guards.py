@@ -11,6 +11,7 @@ from bot.features.merging.write import list_pending_merges
 from bot.features.standing_back.facts import RivalSeen
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status, TimeoutBefore
+from bot.lab.sandbox.journal import Requested
 from bot.record.payload import Received
 from bot.state.check_judge import CheckOutcome, classify_conclusion
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -190,6 +191,24 @@ def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(405), "PUT", "/merge"),)))
     desk.merge()
     assert desk.list_stages() == ["refused", "dependency", "dependency"]
+
+
+def test_base_that_moves_during_the_write_is_judged_again(monkeypatch):
+    desk = MergeHarness()
+    pushed = []
+    change_during_write(
+        desk, lambda _: pushed.append(push_to_main(desk, FIRST)), "/check-runs", monkeypatch
+    )
+    desk.merge(FIRST)
+    assert [
+        pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls
+    ] == pushed
+    calls = [
+        entry
+        for entry in desk.world.journal
+        if isinstance(entry, Requested) and entry.method == "PUT"
+    ]
+    assert len(calls) == 1
 
 
 def test_dependent_that_becomes_a_draft_during_the_write_holds_its_library(monkeypatch):

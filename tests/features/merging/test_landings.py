@@ -206,4 +206,6 @@ def test_red_check_of_a_private_library_is_not_named_in_a_public_thread():
     desk.settle()
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["dependency"]
+    assert "is held back" in desk.read_last_comment(FIRST)
     assert "secret-product" not in desk.read_thread(FIRST)
+    assert "Vault" not in desk.read_thread(FIRST)

@@ -3,10 +3,14 @@
 import pytest
 
 from bot.features.merging.arguments import ListMerge
-from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND
+from bot.features.merging.candidate import MergeCandidate
+from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, judge_known_requests
 from bot.features.merging.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from bot.vocabulary import Permission
 from tests.features.merging.desk import FIRST, MergeHarness, build_store
 from tests.features.merging.joint_runs_harness import request_merge
@@ -81,6 +85,22 @@ def test_request_to_merge_overrules_an_earlier_repair(is_read_late):
     set_status(harness, pull, "success")
 
     assert read_progress(harness, harness.plan).stage == "merged"
+
+
+@pytest.mark.parametrize(
+    ("key", "by_agent", "stops"),
+    [("asked:1", False, True), ("asked:1", True, False), ("dependency-changed:1", False, False)],
+)
+def test_only_the_request_of_a_person_overrules_a_merge(key, by_agent, stops):
+    desk = wait_for_check()
+    pull = desk.id(FIRST)
+    state = desk.state.create_branch()
+    later = Request(key, desk.now, written=desk.now, by_agent=by_agent)
+    REPAIRS.put(state, pull, RepairState(requests=(later,)), state.applied)
+    request = MERGE_REQUESTS.of(state)[pull]
+    audience = Audience(state, lambda _: None, "", None, desk.now)
+    hold = judge_known_requests(MergeCandidate(request, request.pulls[0], audience, desk.now))
+    assert bool(hold) is stops
 
 
 def test_review_after_the_request_stops_the_merge_while_a_check_still_runs():

@@ -13,7 +13,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import HOUR, ItemState, RepoName
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, MergeHarness
-from tests.features.merging.merging_harness import retarget, start_waiting
+from tests.features.merging.merging_harness import retarget, start_waiting, wait_for_merge_call
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, run_together
 from tests.replica.harness import parse_issue_name
@@ -87,6 +87,23 @@ def test_merge_retry_after_a_sleep_honours_a_cancellation_written_meanwhile():
     assert desk.list_merged() == []
 
 
+def test_retry_of_a_merge_honours_a_cancellation_that_came_between_its_tries():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
+    wait_for_merge_call(desk)
+    desk.ask(RequestMerge(FIRST, cancel=True))
+    desk.settle()
+    assert desk.list_merged() == []
+
+
+def test_dependency_in_a_description_that_ecos_has_not_read_holds_the_merge():
+    desk = MergeHarness()
+    desk.rewrite("anna", FIRST, "Depends-On: gerivdb/WAZAA#31")
+    assert desk.world.due_webhooks(desk.now), "the webhook of the edit is lost"
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == ["waiting"]
+
+
 def test_draft_is_marked_ready_after_a_sleep_made_the_first_try_too_old():
     faults = FaultPlan(rules=(Rule(TimeoutBefore(), "POST", "/graphql"),))
     desk = MergeHarness(draft=True, plan=faults)
@@ -101,6 +118,7 @@ def test_draft_is_marked_ready_after_a_sleep_made_the_first_try_too_old():
 def test_checks_get_time_to_appear_although_the_answer_to_marking_ready_was_lost():
     faults = FaultPlan(rules=(Rule(TimeoutAfter(), "POST", "/graphql"),))
     desk = MergeHarness(draft=True, plan=faults)
+    desk.end_checks(FIRST)
     desk.merge(FIRST)
     (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls
     assert 0 < pinned.ready_at <= desk.list_merges()[0].at - CHECKS_GRACE_PERIOD
@@ -139,6 +157,19 @@ def test_private_dependency_blocks_the_merge_for_a_requester_who_can_see_it():
     desk.act(acts.OpenPull("anna", vault, "First", f"Blocks gerivdb/{FIRST}", 900, {"a": "1"}))
     desk.settle()
     assert [row.item for row in desk.ask(ListMerge(FIRST)).left_out] == [f"gerivdb/{FIRST}"]
+
+
+def test_stop_of_a_private_pull_request_stops_its_public_dependent_without_naming_it():
+    desk = MergeHarness()
+    vault = RepoName("gerivdb", "Vault")
+    body = f"Part of gerivdb/{desk.plan}\n\nBlocks gerivdb/{FIRST}"
+    desk.act(acts.OpenPull("anna", vault, "First", body, 900, {"a": "1"}))
+    desk.end_checks("Vault#900", conclusion="failure")
+    desk.settle()
+    desk.merge()
+    assert desk.list_stages() == ["checks-failed", *["dependency"] * 3]
+    assert "Not merged" in desk.read_last_comment()
+    assert "Vault" not in desk.read_thread()
 
 
 def test_pending_merge_ends_when_its_installation_goes_on_standby():
