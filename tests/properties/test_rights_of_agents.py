@@ -108,7 +108,7 @@ def compare_runs(seed: int) -> None:
         )
 
 
-@pytest.mark.parametrize("seed", mark_long_except(range(8), 0))
+@pytest.mark.parametrize("seed", mark_long_except(range(8), 0, 1, 2))
 def test_issue_scoped_token_reveals_nothing_hidden_and_acts_only_on_its_issue(seed: int) -> None:
     compare_runs(seed)
 

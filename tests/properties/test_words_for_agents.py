@@ -288,7 +288,7 @@ class World:
                     raise Broken(f"{asked} gave {word[0]} with the origin {origin}: {answer}")
 
 
-@pytest.mark.parametrize("seed", range(40) if LONG else SEEDS[:1])
+@pytest.mark.parametrize("seed", range(40) if LONG else SEEDS[:2])
 def test_untrusted_text_reaches_an_agent_only_with_its_origin_marked(seed: int) -> None:
     World(seed).play()
 
