@@ -69,3 +69,17 @@ def test_merged_pull_request_needs_nobody_before_the_next_poll():
     live = desk.collect_live_facts()
     lines = NeedsTracker().describe_new_needs(view(desk), live, desk.state.repositories)
     assert not [line for line in lines if FIRST in line]
+
+
+def test_commit_that_follows_a_stopped_merge_is_announced():
+    desk = MergeHarness()
+    tracker = NeedsTracker()
+    desk.end_checks(FIRST, conclusion="failure")
+    desk.merge(FIRST)
+    tracker.describe_new_needs(view(desk), desk.collect_live_facts(), desk.state.repositories)
+    desk.do(acts.Push, FIRST)
+    desk.settle()
+    (line,) = tracker.describe_new_needs(
+        view(desk), desk.collect_live_facts(), desk.state.repositories
+    )
+    assert "ask for the merge again" in line

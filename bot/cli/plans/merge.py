@@ -56,7 +56,9 @@ MERGING_OFF_NOTICE = (
 @click.argument("item")
 @click.option("--yes", is_flag=True, help="Merge without asking for confirmation.")
 @click.option(
-    "--despite-checks", is_flag=True, help="Merge also if checks fail, still run, or never come."
+    "--despite-checks",
+    is_flag=True,
+    help="Merge also if checks fail, still run, or never come, and skip ecos's own test.",
 )
 @click.option(
     "--despite-checks-of",
@@ -165,9 +167,9 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
 def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
-        if row.despite_checks:
-            yield "   It is merged even if its checks fail."
-        if row.test and not despite_checks:
+        if despite_checks or row.despite_checks:
+            yield "   It is merged even if its checks fail, and ecos does not test the result."
+        elif row.test:
             yield f"   {row.test}"
         if row.pins:
             yield f"   {row.pins}"

@@ -358,11 +358,11 @@ def _describe_review(
 def _build_review_key(pull: IssueId, state: State) -> str:
     """Build the key of the entry for reviewing ``pull``.
 
-    The key changes when a merge has stopped, since that needs the user again.
+    The key changes when a merge has stopped, and when a repair follows, since each needs the user again.
     """
     match find_merge_request(pull, state):
         case request, pinned if pinned.has_stopped:
-            return _build_entry_key(Wait.REVIEW, pull, request.entry)
+            return _build_entry_key(Wait.REVIEW, pull, request.entry, pinned.stage)
         case _:
             return _build_entry_key(Wait.REVIEW, pull)
 

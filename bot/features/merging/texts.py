@@ -20,8 +20,9 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
-from bot.state.feature_tables.merges import MergeNote, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, PinStage
@@ -101,6 +102,7 @@ class _NoteValues:
     running_checks: tuple[str, ...]
     waiver: str
     """The command that merges the pull request despite its checks."""
+    is_by_agent: bool
 
 
 def describe_stage(
@@ -166,7 +168,12 @@ def explain_note(
         commit=note.commit[:7],
         running_checks=note.running_checks,
         waiver=format_waiver_command(pull, audience),
+        is_by_agent=is_agent_pull(pull, audience.state),
     )
+    if note.cause is MergeCause.BRANCH_RED:
+        landing = LANDINGS.of(audience.state).get(note.items[0])
+        if landing is None or landing.findings.health is not BranchHealth.RED:
+            return say.branch_mended(note=values)
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)
 

@@ -260,12 +260,14 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
     if stop := judge_known_requests(candidate) or judge_stopped_dependents(candidate):
         return stop
     expected_merges = [*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()]
+    stopped = [other.pull for other in candidate.request.pulls if other.pull not in expected_merges]
+    if needed := _select_dependencies(candidate, stopped):
+        return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENCY_STOPPED, items=needed))
     if await is_any_obstacle_unmet(
         list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send
     ):
         return Hold(MergeStage.DEPENDENCY)
-    stopped = [other.pull for other in candidate.request.pulls if other.pull not in expected_merges]
-    return Hold(MergeStage.DEPENDENCY) if _select_dependencies(candidate, stopped) else None
+    return None
 
 
 def _select_dependencies(candidate: MergeCandidate, pulls: list[IssueId]) -> tuple[IssueId, ...]:

@@ -55,6 +55,7 @@ class MergeCause(StrEnum):
     UNSTABLE = "unstable"
     DROPPED_WORK = "dropped-work"
     TURN = "turn"
+    DEPENDENCY_STOPPED = "dependency-stopped"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"
     TEST_FAILED = "test-failed"

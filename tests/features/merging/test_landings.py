@@ -209,3 +209,14 @@ def test_red_check_of_a_private_library_is_not_named_in_a_public_thread():
     assert "is held back" in desk.read_last_comment(FIRST)
     assert "secret-product" not in desk.read_thread(FIRST)
     assert "Vault" not in desk.read_thread(FIRST)
+
+
+def test_half_merged_plan_stops_asking_to_mend_a_branch_that_is_green_again():
+    desk = start_with_green_main()
+    set_main_status(desk, "failure")
+    desk.settle()
+    assert "Mend that branch" in read_merge_needs(desk)[Wait.HALF_MERGED]
+    assert f"depends on {SECOND}, whose merge has stopped" in list_notes(desk)[PULLS[-1]]
+    set_main_status(desk, "success")
+    desk.settle()
+    assert "no longer red" in read_merge_needs(desk)[Wait.HALF_MERGED]
