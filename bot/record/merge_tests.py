@@ -20,6 +20,8 @@ class MergeTestOffer:
     profile: str
     patterns: tuple[RepositoryPattern, ...]
     """The first one that matches a repository counts."""
+    is_remote: bool = False
+    """Whether the process has only an agent's token, and so is not known to be the operator's."""
 
     def covers(self, repository: str) -> bool:
         name = repository.casefold()

@@ -22,6 +22,7 @@ from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.pulls import RemoteRepository
 from bot.vocabulary import IssueRef, RepoName
 
 _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
@@ -111,10 +112,40 @@ class _MergeTestRun:
         if await self._tester.test_unless_passed(target, surroundings) is None:
             return "passed"
         base_failure = await run_checks_on_base(parts, base, self._tester.log, with_tests=True)
-        if base_failure is None:
+        if base_failure is None or await self._has_plan_broken(base):
             return "failed"
         # A registry that is down says nothing about the base, and must not let an untested merge through.
         return "fault" if base_failure.is_set_up else "base-fails"
+
+    async def _has_plan_broken(self, base: BaseCommit) -> bool:
+        """Return whether the failing ``base`` passes without what is merged of the plan. Then it is no excuse."""
+        if not self._job.commits_before_plan:
+            return False
+        fetcher = SiblingFetcher(self._parts, base.repository, is_quiet=True)
+        siblings = [
+            replace(
+                sibling,
+                commit=await self._find_commit_before_plan(sibling.remote) or sibling.commit,
+            )
+            for sibling in await fetcher.fetch(base.issues, only_merged=True)
+        ]
+        if base.branch == base.remote.default_branch:
+            base = replace(
+                base, commit=await self._find_commit_before_plan(base.remote) or base.commit
+            )
+        log = self._tester.log
+        add_to_log(log, "=== once more, without what is merged of the plan")
+        return not await run_checks_on_base(
+            self._parts, base, log, with_tests=True, siblings=siblings
+        )
+
+    async def _find_commit_before_plan(self, remote: RemoteRepository) -> str:
+        """Return the commit that the plan was merged into, or "" if there is none or a force-push removed it."""
+        commit = dict(self._job.commits_before_plan).get(remote.id)
+        if commit is None:
+            return ""
+        git = self._parts.workspaces.get_clone(remote).git
+        return (await git("rev-list", "--ignore-missing", "--max-count=1", commit)).strip()
 
     async def _fetch_base(self) -> BaseCommit:
         job = self._job

@@ -6,6 +6,7 @@ import dataclasses
 import pytest
 from msgspec.structs import replace
 
+from bot.cli.up.chores import ChoreWorker
 from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
@@ -260,3 +261,38 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
             "Merge branch"
         )
         await morning.check_fresh_clone("web")
+
+
+async def test_up_withdraws_its_offer_for_a_profile_that_is_gone(morning):
+    pull = await morning.open_by_hand(CALL)
+    bot = morning.machine.parts.bot
+    assert (await bot.call(LIST_OPERATION, ListMerge(pull))).pulls[0].tester
+
+    await ChoreWorker(morning.lab.environment(), set()).renew_offers()
+
+    assert "no runner" in (await bot.call(LIST_OPERATION, ListMerge(pull))).pulls[0].test
+
+
+@pytest.mark.long
+async def test_base_that_the_plans_own_library_has_broken_excuses_no_failure(morning):
+    await morning.push("web", {"use.sh": ". ../api/a.sh; height\n"})
+    await morning.run_once()
+    await morning.push("api", RENAMED, morning.get_branch(LIBRARY_PULL).ref.name)
+    assert await morning.merge(LIBRARY_PULL) == ["merged"]
+    await morning.skip_minutes(30)
+
+    assert await morning.merge() == ["checks-failed"]
+
+    mended = dict.fromkeys(("use.sh", "show.sh"), ". ../api/a.sh; level\n")
+    morning.lab.scripts.set(APP_ISSUE, Step(write=mended))
+    assert await morning.run_once() == ["pull-request"]
+    assert await morning.merge() == ["merged"]
+
+
+@pytest.mark.long
+async def test_base_that_failed_before_the_plans_merges_still_excuses_a_failure(morning):
+    await morning.run_once()
+    await morning.push("web", {"use.sh": "false\n"})
+    assert await morning.merge(LIBRARY_PULL) == ["merged"]
+
+    assert await morning.merge() == ["merged"]

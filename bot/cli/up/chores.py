@@ -36,7 +36,8 @@ class ChoreWorker:
         local_chores = None
         for poll in count():
             if poll % POLLS_PER_OFFER == 0:
-                await self._offer_merge_tests()
+                with suppress(Outage):
+                    await self.renew_offers()
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
             with suppress(Outage):
                 async with aclosing(remote.create_rpc_client(self.environment)) as bot:
@@ -48,13 +49,23 @@ class ChoreWorker:
                 if local_chores:
                     await local_chores.try_due(chores)
 
-    async def _offer_merge_tests(self) -> None:
-        """Offer the tests of this machine's profiles. The offer stays, for the comments written while ecos is off."""
-        for offer in await asyncio.to_thread(_list_offers, self.environment):
-            params = OfferMergeTests(offer.profile, _RUNNER_NAME, offer.patterns)
-            with suppress(Outage, UserMistake):  # The profile may have run for another bot.
-                async with aclosing(remote.create_rpc_client(self.environment)) as bot:
-                    await bot.call(OFFER_MERGE_TESTS, params)
+    async def renew_offers(self) -> None:
+        """Offer the tests of this machine's profiles, and withdraw those of profiles that are gone. Raises Outage.
+
+        An offer outlasts this process, for the comments written while ecos is off.
+        """
+        offers = await asyncio.to_thread(_list_offers, self.environment)
+        patterns = {offer.profile: offer.patterns for offer in offers}
+        async with aclosing(remote.create_rpc_client(self.environment)) as bot:
+            for runner in (await bot.call(CHORES, ListChores())).offering_runners:
+                profile, _, name = runner.partition("/")
+                if name == _RUNNER_NAME:
+                    patterns.setdefault(profile, ())
+            for profile, covered in patterns.items():
+                with suppress(UserMistake):  # The profile may have run for another bot.
+                    await bot.call(
+                        OFFER_MERGE_TESTS, OfferMergeTests(profile, _RUNNER_NAME, covered)
+                    )
 
 
 def _list_offers(environment: Mapping[str, str]) -> tuple[MergeTestOffer, ...]:

@@ -50,6 +50,8 @@ class MergeStepDue(FeatureInbound):
     """The new head of ``pull``, if the step is to let the request cover that commit."""
     merges_base: bool = False
     """Whether ``new_head`` merges the base. Otherwise it moves pins."""
+    old_head: str = ""
+    """The commit that ``new_head`` merges the base into, if ecos found that only after its request had ended."""
     is_behind: bool = False
     """Whether the branch of ``pull`` is to be updated instead of merged."""
     note: MergeNote | None = None

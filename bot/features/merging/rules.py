@@ -63,7 +63,7 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
     """Merge a waiting pull request, mark it as ready or take its new head, or else record how it ended."""
     pinned = find_pinned_pull(due.item, due.at, due.pull, state)
-    if pinned is None or pinned.stage is not MergeStage.WAITING:
+    if pinned is None or pinned.stage is not MergeStage.WAITING or due.old_head:
         return EMPTY_DECISION
     if due.new_head:
         return Decision((MergeHeadMoved(due.item, due.pull, due.new_head, due.merges_base),))

@@ -6,8 +6,10 @@ from bot.errors import Outage
 from bot.features.merging.candidate import Hold, MergeCandidate
 from bot.features.merging.dependencies import select_prerequisites
 from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
+from bot.features.merging.testers import may_run_code
 from bot.frozen import replace
 from bot.github.pulls import Send
+from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
@@ -48,7 +50,11 @@ async def judge_merge_test(
     if candidate.ignores_checks or not pinned.test_plan.profile:
         return None
     unmerged = _list_unmerged_dependencies(candidate)
-    if any(other.test_plan.untested is UntestedReason.UNTRUSTED for other in unmerged):
+    if any(
+        other.test_plan.untested is UntestedReason.UNTRUSTED
+        or not may_run_code(pinned.test_plan.profile, other.pull, state)
+        for other in unmerged
+    ):
         return None  # That code may run only once it is merged, so the test comes then.
     if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
         return None  # Its pins hold the merge, and may bring another head.
@@ -59,6 +65,7 @@ async def judge_merge_test(
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
+        commits_before_plan=_list_commits_before_plan(candidate),
     )
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
@@ -83,6 +90,21 @@ def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
     ]
 
 
+def _list_commits_before_plan(candidate: MergeCandidate) -> tuple[tuple[RepoId, str], ...]:
+    """List what each default branch was at before it got the candidate's dependencies or the rest of its plan."""
+    pull = candidate.pinned.pull
+    landings = LANDINGS.of(candidate.audience.state)
+    oldest_first = sorted(landings, key=lambda merged: landings[merged].entry)
+    needed = select_prerequisites(pull, oldest_first, candidate.audience)
+    commits: dict[RepoId, str] = {}
+    for merged in oldest_first:
+        landing = landings[merged]
+        commit = landing.findings.landed_on or landing.judged_base
+        if commit and (merged in needed or pull in landing.others):
+            commits.setdefault(merged.repo, commit)
+    return tuple(commits.items())
+
+
 def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
     """Yield the tests that count if nothing has moved since, newest first. Only a pass outlasts its request."""
     pinned = candidate.pinned
@@ -90,7 +112,8 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
     for test in reversed(list_finished_tests(pinned.pull, state)):
         if test.outcome is MergeTestOutcome.PASSED or test.entry > candidate.request.entry:
             yield test
-    if result := find_commit_result(pinned.pull, pinned.head, state):
+    result = find_commit_result(pinned.pull, pinned.head, state)
+    if result and not result.only_in_workspace:
         own_files = MergedFiles(pinned.pull.repo, (result.base, result.commit))
         siblings = (MergedFiles(repo, (commit,)) for repo, commit in result.siblings)
         yield MergeTest(MergeTestOutcome.PASSED, (own_files, *siblings), bool(result.stand_ins))

@@ -36,7 +36,7 @@ def plan_merge_test(
     offers = [
         offer
         for offer in (*own_offers, *(stored[runner] for runner in sorted(stored)))
-        if _may_test(offer.profile, pull, state)
+        if _may_test(offer, pull, state)
     ]
     repository = str(state.repositories[pull.repo].snapshot.name)
     for offer in offers:
@@ -56,10 +56,25 @@ def preview_merge_test(pull: IssueId, state: State) -> MergeTestPlan:
             return plan_merge_test(pull, state, is_trusted=is_trusted)
 
 
-def _may_test(profile: str, pull: IssueId, state: State) -> bool:
-    agent = find_agent_by_name(profile, state)
-    if agent is None or pull.repo not in find_agent_repositories(agent, state):
-        return False
-    # What a runner's agent wrote runs only with its own profile, since another may lack the wrapper.
+def may_run_code(profile: str, pull: IssueId, state: State) -> bool:
+    """Return whether ``profile`` may run the unmerged code of ``pull``.
+
+    What a runner's agent wrote runs only with its own profile, since another may lack the wrapper.
+    """
     maker = get_repair_state(pull, state).maker
     return maker == profile or maker not in PROFILE_ACCOUNTS.of(state)
+
+
+def has_vouched_for(profile: str, pull: IssueId, state: State) -> bool:
+    """Return whether ``profile`` has made ``pull`` and reported a pass for it. An agent's token tests nothing else."""
+    has_passed = any(result.profile == profile for result in get_pull_tests(pull, state).results)
+    return has_passed and get_repair_state(pull, state).maker == profile
+
+
+def _may_test(offer: MergeTestOffer, pull: IssueId, state: State) -> bool:
+    agent = find_agent_by_name(offer.profile, state)
+    if agent is None or pull.repo not in find_agent_repositories(agent, state):
+        return False
+    if offer.is_remote:
+        return has_vouched_for(offer.profile, pull, state)
+    return may_run_code(offer.profile, pull, state)

@@ -3,6 +3,7 @@
 from collections import defaultdict
 
 from bot.features.merging.base_merge import merges_only_base
+from bot.features.merging.base_queue import judge_queue
 from bot.features.merging.candidate import (
     WAIT,
     AnnouncedCommit,
@@ -124,7 +125,11 @@ async def _judge_pull(
     base_commit = await remote.fetch_branch_tip(pinned.base)
     # This comes before the other waits, since the pull requests that it depends on wait for this test too.
     if verdict := await judge_merge_test(candidate, send, base_commit):
-        return verdict
+        return (
+            await _take_turn(verdict, candidate, remote_pull, remote)
+            if verdict.is_wait
+            else verdict
+        )
     if candidate.now < pinned.ready_at + CHECKS_GRACE_PERIOD:
         return WAIT
     if ahead := select_prerequisites(
@@ -141,7 +146,7 @@ async def _judge_pull(
     if verdict := await _judge_pins(candidate, send):
         return verdict
     if update := _find_update(pinned, remote_pull):
-        return update
+        return await _take_turn(update, candidate, remote_pull, remote)
     checks = await fetch_pull_checks(remote_pull, remote)
     if verdict := find_check_hold(candidate, remote_pull, checks):
         return verdict
@@ -150,6 +155,25 @@ async def _judge_pull(
     if hold := await judge_unread_words(candidate, remote):
         return hold
     return await _take_last_look(candidate, remote, checks, base_commit)
+
+
+async def _take_turn(
+    step: Hold | UpdateBranch,
+    candidate: MergeCandidate,
+    remote_pull: MergeablePull,
+    remote: RemoteRepository,
+) -> Verdict:
+    """Return ``step``, which is a test or an update, or else the wait for a merge that would outdate it."""
+    wait = judge_queue(candidate, step)
+    if not (wait and wait.note and wait.note.cause is MergeCause.TURN):
+        return wait or step
+    # Related pull requests take this wait to mean that nothing else holds the candidate.
+    if (
+        remote_pull.mergeable is None
+        or candidate.now < candidate.pinned.ready_at + CHECKS_GRACE_PERIOD
+    ):
+        return WAIT
+    return step if await _judge_in_advance(candidate, remote_pull, remote) else wait
 
 
 async def _judge_in_advance(
@@ -180,7 +204,7 @@ async def _judge_in_advance(
 async def _take_last_look(
     candidate: MergeCandidate, remote: RemoteRepository, checks: PullChecks, base_commit: str
 ) -> Verdict:
-    """Read the pull request and its base once more, since GitHub's call pins the head but not the base."""
+    """Read the pull request, its siblings and its base once more, since GitHub's call pins only the head."""
     pinned = candidate.pinned
     remote_pull = await remote.fetch_pull(pinned.pull.number)
     if remote_pull is None:
@@ -192,6 +216,8 @@ async def _take_last_look(
         return verdict
     if hold := await judge_dropped_work(pinned.pull, candidate.audience.state, remote.send):
         return hold
+    if await judge_merge_test(candidate, remote.send, base_commit):
+        return WAIT  # A sibling has moved. The next look orders the test.
     has_base_moved = await remote.fetch_branch_tip(pinned.base) != base_commit
     return WAIT if has_base_moved else ReadyToMerge(base_commit)
 

@@ -46,7 +46,7 @@ async def judge_related_pulls(
     for pull in candidate.pinned.dependents:
         if pull not in requested and (hold := await _judge_left_out(pull, candidate, send)):
             return hold
-    related = _find_related(candidate)
+    related = find_related_pulls(candidate)
     for other in request.waiting_pulls:
         if other.pull in related and not await is_clear(replace(candidate, pinned=other), send):
             note = MergeNote(MergeCause.DEPENDENT_PENDING, items=(other.pull,))
@@ -79,7 +79,7 @@ async def _judge_left_out(pull: IssueId, candidate: MergeCandidate, send: Send) 
     return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
 
 
-def _find_related(candidate: MergeCandidate) -> set[IssueId]:
+def find_related_pulls(candidate: MergeCandidate) -> set[IssueId]:
     """Find the other waiting pull requests whose stop would also stop the candidate."""
     waiting = {other.pull for other in candidate.request.waiting_pulls}
     dependents = _map_request_dependents(candidate)

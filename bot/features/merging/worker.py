@@ -17,6 +17,7 @@ from bot.features.merging.facts import (
     MergeStepDue,
     MergeWaitChanged,
 )
+from bot.features.merging.late_updates import LateUpdateFinder
 from bot.features.merging.verdict import judge_candidate
 from bot.features.merging.write import is_merge_under_way, list_pending_merges
 from bot.frozen import replace
@@ -51,6 +52,8 @@ class MergeWatcher(FeatureWorker):
         context.watch_state(MERGE_TESTS.of, changed)
         context.watch_state(BRANCH_READINGS.of, changed)
         context.watch_state(REPAIRS.of, changed)
+        context.watch_state(lambda state: state.heads, changed)
+        late_updates = LateUpdateFinder()
         pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)
@@ -61,7 +64,8 @@ class MergeWatcher(FeatureWorker):
                     await _advance_request(item, context)
                 except Outage as outage:
                     _warn_of_outage(outage, context)
-            await changed.wait(Instant(context.now + pause) if unfinished else None)
+            is_idle = await _log_late_updates(late_updates, context) and not unfinished
+            await changed.wait(None if is_idle else Instant(context.now + pause))
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
             has_changed |= PULL_TESTS.of(context.state) is not tests
             pause = (
@@ -71,6 +75,17 @@ class MergeWatcher(FeatureWorker):
 
 def _warn_of_outage(outage: Outage, context: WorkerContext) -> None:
     context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
+
+
+async def _log_late_updates(finder: LateUpdateFinder, context: WorkerContext) -> bool:
+    """Log the updates of branches that no request has checked, and return whether GitHub has answered."""
+    try:
+        for step in await finder.fetch_steps(context.state, context.send):
+            await _log_step(step, context)
+    except Outage as outage:
+        _warn_of_outage(outage, context)
+        return False
+    return True
 
 
 async def _advance_request(item: IssueId, context: WorkerContext) -> None:

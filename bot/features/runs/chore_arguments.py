@@ -21,6 +21,8 @@ class Chores(Struct, frozen=True, kw_only=True):
     reverts: tuple[RevertJob, ...] = ()
     pins: tuple[PinJob, ...] = ()
     merge_tests: tuple[MergeTestJob, ...] = ()
+    offering_runners: tuple[str, ...] = ()
+    """The runners that offer to test merges, as ``profile/name``. Only the list for all profiles has them."""
 
     def list_all(self) -> list[Chore]:
         """List the chores in the order in which a runner tries them."""

@@ -43,6 +43,8 @@ class MergeTestJob(Chore, frozen=True, kw_only=True):
     """The ids of the repositories that once stood in, and that it now gets through its pins."""
     order: int
     """The number that tells this job from earlier ones for the pull request."""
+    commits_before_plan: tuple[tuple[int, CommitId], ...] = ()
+    """The ids of the repositories that its plan was merged into, each with the default branch's commit before that."""
 
 
 class ReportedFiles(Struct, frozen=True):

@@ -93,7 +93,8 @@ def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
         case MergeStepDue(item, at, pull, merges_base=True) if pinned := find_pinned_pull(
             item, at, pull, state
         ):
-            return Decision(tuple(_keep_requests_open(pull, pinned.head, inbound.new_head, state)))
+            parent = inbound.old_head or pinned.head
+            return Decision(tuple(_keep_requests_open(pull, parent, inbound.new_head, state)))
         case _:
             return EMPTY_DECISION
 

@@ -1,26 +1,33 @@
 """Runs a profile's set-up and tests on a base branch, without an agent's changes."""
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, FailedCommand
 from bot.runner.agents.log import add_to_log
 from bot.runner.commit_tests import CommandFailure, CommitTester
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
-from bot.runner.libraries.siblings import SiblingFetcher
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
 
 
 async def run_checks_on_base(
-    parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool
+    parts: RunnerParts,
+    base: BaseCommit,
+    log: Path,
+    *,
+    with_tests: bool,
+    siblings: Sequence[Sibling] | None = None,
 ) -> CommandFailure | None:
     """Run the set-up on ``base``, and the tests if ``with_tests``. Return the failure, or ``None`` if it passes.
 
     An earlier pass does not count, since the question is whether the base works now. Raises Outage, OSError and
-    CannotStart.
+    CannotStart. Without ``siblings``, it fetches the newest.
     """
-    fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
-    siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
+    if siblings is None:
+        fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
+        siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
     surroundings = await gather_surroundings(
         parts,
         base.repository,

@@ -56,6 +56,7 @@ class MergeCause(StrEnum):
     DROPPED_WORK = "dropped-work"
     TURN = "turn"
     DEPENDENCY_STOPPED = "dependency-stopped"
+    QUEUED = "queued"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"
     TEST_FAILED = "test-failed"
@@ -100,6 +101,8 @@ class MergeTestOrder:
     """The unmerged dependencies in order, and last the pull request itself, each with its commit."""
     after: Index
     """The log entry of the pull request's last test, which is outdated. Any newer one ends the order."""
+    commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
+    """The default branches that the plan's merges have moved, each with the commit that it had before."""
 
 
 @dataclass(frozen=True, slots=True)

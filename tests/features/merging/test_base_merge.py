@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.merging.arguments import ListMerge
+from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.features.merging.base_merge import merges_only_base
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.lab.runs.lab import shop
@@ -12,12 +12,14 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By
 from bot.lab.sandbox.changes.code import merge_base_into_branch
 from bot.lab.sandbox.direct import Port
+from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter
 from bot.lab.sandbox.model.commits import Draft, commit
 from bot.lab.sandbox.model.records import Ref, Stamp
 from bot.lab.sandbox.model.tree import Entry, Mode
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.vocabulary import Permission
 from tests.features.merging.desk import MergeHarness, build_store
+from tests.features.merging.merging_harness import wait_for_merge_call
 from tests.lab.runs.git_harness import API
 from tests.lab.sandbox.client import START, app_jwt, world_from
 from tests.replica.harness import parse_issue_name
@@ -68,6 +70,56 @@ def test_updated_branch_waits_for_new_checks_and_keeps_its_request_for_changes()
     desk.do(acts.Push, PULL, {"c.py": "1"})
     desk.settle()
     assert desk.list_stages(PULL) == ["new-commit"]
+
+
+def disturb_update(desk, fault, times=1):
+    desk.world.faults = FaultPlan(rules=(Rule(fault, "PUT", "/update-branch$", times=times),))
+
+
+def test_update_that_arrives_after_a_cancellation_answers_no_request_for_changes():
+    desk = open_pull_behind_base()
+    desk.act(acts.SetRole("anna", parse_issue_name(PULL).repo, "tom", Permission.WRITE))
+    desk.do(acts.Review, PULL, "Rename it.", by="tom", verdict="changes_requested")
+    desk.settle()
+    disturb_update(desk, LateWrite(30_000), times=9)
+    desk.ask(RequestMerge(PULL, desk.list_shown(PULL)))
+    wait_for_merge_call(desk)
+
+    desk.do(acts.Comment, PULL, "/ecos merge --cancel")
+    desk.settle()
+    desk.settle()
+
+    assert get_head(desk).merges
+    assert desk.list_stages(PULL) == ["cancelled"]
+    assert list_open_repair_requests(desk.id(PULL), desk.state)
+    desk.do(acts.Push, PULL, {"c.py": "1"})
+    desk.settle()
+    assert not list_open_repair_requests(desk.id(PULL), desk.state)
+
+
+@pytest.mark.parametrize("fault", [Status(502), Status(422, message="Not now"), TimeoutAfter()])
+def test_update_that_fails_once_is_made_exactly_once(fault):
+    desk = open_pull_behind_base()
+    head = get_head(desk).sha
+    disturb_update(desk, fault)
+
+    desk.merge(PULL)
+
+    assert (desk.list_merged(), get_head(desk).parent) == ([PULL], head)
+
+
+@pytest.mark.parametrize(
+    ("code", "times", "stage"),
+    [(403, 1, "forbidden"), (422, 100, "refused")],
+)
+def test_refused_update_stops_the_merge_with_githubs_words(code, times, stage):
+    desk = open_pull_behind_base()
+    disturb_update(desk, Status(code, message="The branch is locked"), times)
+
+    desk.merge(PULL)
+
+    assert (desk.list_stages(PULL), get_head(desk).merges) == ([stage], None)
+    assert "The branch is locked" in desk.read_last_comment(PULL)
 
 
 def test_branch_of_a_fork_is_not_updated():

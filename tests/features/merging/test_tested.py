@@ -5,17 +5,21 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import UserMistake
-from bot.features.merging.arguments import ListMerge, RequestMerge
+from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.merging.base_queue import MAX_TURN
+from bot.features.merging.write import is_merge_under_way
 from bot.features.runs.arguments import Enroll
 from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportedFiles, ReportMergeTest
 from bot.features.runs.pin_arguments import PassedTests
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.policy import Agent
 from bot.state.feature_tables.repairs import list_flaw_names
+from tests.features.claims.harness import build_grant
 from tests.features.merging.desk import (
     FIRST,
     MERGE_ENABLED_POLICY,
@@ -24,6 +28,7 @@ from tests.features.merging.desk import (
     build_store,
 )
 from tests.features.merging.joint_runs_harness import request_merge
+from tests.features.merging.merging_harness import list_notes
 from tests.features.runs import run_harness
 from tests.replica.harness import parse_issue_name
 
@@ -225,3 +230,161 @@ def test_only_a_failed_test_sends_an_agents_pull_request_to_repair(outcome, flaw
     harness.ask(ReportMergeTest(job.profile, job.pull_request, job.order, outcome, files))
 
     assert list_flaw_names(pull, harness.state) == flaws
+
+
+def test_agents_token_cannot_test_a_persons_work_or_withdraw_the_operators_offer():
+    desk = RunnerDesk()
+    token = build_grant(PROFILE)
+    desk.offer(())
+    desk.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE), token)
+    assert "no runner" in desk.read_announcement()
+    desk.offer(EVERYWHERE)
+    desk.ask(OfferMergeTests(PROFILE, "laptop"), token)
+
+    desk.merge(FIRST)
+
+    assert not desk.ask(ListChores(PROFILE), token).merge_tests
+    assert not desk.ask(desk.build_report("passed"), token)
+
+
+def open_tested_pull(harness, **options):
+    """Open the pull request of a job, and return that job and a pass of its head with the base as it is."""
+    harness.act(acts.WriteFile("anna", run_harness.WAZAA, "other.py", "0"))
+    job = harness.job()
+    harness.act(harness.build_open_pull_act(job))
+    store = harness.world.store
+    pull = store.issues[harness.id(f"WAZAA#{run_harness.NUMBER}")]
+    return job, PassedTests(commit=pull.branch.head, base=tip(store, pull.at.repo), **options)
+
+
+@pytest.mark.parametrize("has_vouched", [True, False])
+def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vouched):
+    harness = run_harness.RunHarness(store=build_store())
+    profile = run_harness.PROFILE
+    token = build_grant(profile)
+    harness.run(harness.request(token, OfferMergeTests(profile, "far", EVERYWHERE)))
+    job, passed = open_tested_pull(harness)
+    harness.end(
+        job,
+        AgentAttemptEnding.PULL_REQUEST,
+        pull_request=run_harness.NUMBER,
+        passed=passed if has_vouched else None,
+    )
+    harness.act(acts.WriteFile("anna", run_harness.WAZAA, "other.py", "1"))
+
+    request_merge(harness, harness.plan)
+
+    assert bool(harness.run(harness.request(token, ListChores(profile))).merge_tests) == has_vouched
+
+
+def test_unmerged_work_of_another_profile_is_no_part_of_a_test():
+    harness = run_harness.RunHarness(store=build_store())
+    harness.ask(Enroll(PROFILE))
+    harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE))
+    harness.deliver(harness.job())
+    body = f"Part of gerivdb/{harness.plan}\n\nDepends on #{run_harness.NUMBER}"
+    harness.act(acts.OpenPull("anna", run_harness.WAZAA, "More", body, 901, {"b.py": "1"}))
+
+    request_merge(harness, harness.plan)
+    harness.wait(180_000)
+
+    [job] = harness.ask(ListChores()).merge_tests
+    assert [head.number for head in job.heads] == [901]
+
+
+def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the_test():
+    harness = run_harness.RunHarness(store=build_store(), policy=MERGE_ENABLED_POLICY)
+    harness.ask(OfferMergeTests(run_harness.PROFILE, "laptop", EVERYWHERE))
+    job, passed = open_tested_pull(harness, only_in_workspace=True)
+    harness.settle()
+    [row] = harness.ask(ListMerge(harness.plan)).pulls
+    harness.ask(RequestMerge(harness.plan, (ShownPull(row.item, row.head, row.base),)))
+
+    harness.end(
+        job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed
+    )
+    harness.wait(180_000)
+
+    assert harness.ask(ListChores()).merge_tests
+
+
+def test_sibling_that_moves_during_the_reads_of_the_write_is_tested_first(monkeypatch):
+    desk = RunnerDesk()
+    desk.merge(FIRST)
+    handle_request = desk.world.handle
+    to_move = [SECOND]
+
+    def move_and_handle(request, now):
+        if (
+            to_move
+            and "/reviews" in request.path
+            and is_merge_under_way(desk.id(FIRST), desk.state)
+        ):
+            desk.move_base(to_move.pop())
+        return handle_request(request, now)
+
+    monkeypatch.setattr(desk.world, "handle", move_and_handle)
+    desk.report("passed", siblings=[SECOND])
+
+    assert (to_move, desk.list_merged()) == ([], [])
+    assert desk.find_job()
+
+
+def request_pulls_of_one_base(*, has_dependent=False, prepare=lambda desk: None):
+    """Ask to merge four independent pull requests that are behind their base, and return the desk."""
+    desk = RunnerDesk(store=build_store(is_strict=True))
+    desk.move_base(text="0")
+    desk.plan = desk.open("anna", "DevTools", "Another plan")
+    body = f"Part of gerivdb/{desk.plan}"
+    numbers = range(911, 915)
+    for number in numbers:
+        repo = parse_issue_name(FIRST).repo
+        desk.act(acts.OpenPull("anna", repo, "Work", body, number, {f"{number}.py": "1"}))
+    if has_dependent:
+        body += "".join(f"\n\nDepends on gerivdb/DevTools#{number}" for number in numbers)
+        desk.act(acts.OpenPull("anna", parse_issue_name(SECOND).repo, "App", body, 915, {"b": "1"}))
+    desk.move_base()
+    prepare(desk)
+    desk.settle()
+    desk.merge()
+    return desk
+
+
+def pass_all_tests(desk):
+    """Report a pass for each job until there is none, and return the numbers that each round had."""
+    rounds = []
+    while jobs := desk.ask(ListChores()).merge_tests:
+        rounds.append([job.number for job in jobs])
+        for job in jobs:
+            head = job.heads[-1]
+            commits = (tip(desk.world.store, head.repository_id), head.commit)
+            files = ReportedFiles(head.repository_id, commits)
+            desk.ask(ReportMergeTest(PROFILE, job.pull_request, job.order, "passed", files))
+        desk.settle()
+    return rounds
+
+
+@pytest.mark.parametrize("has_dependent", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_pull_requests_of_one_base_are_tested_and_updated_in_turn(has_dependent):
+    desk = request_pulls_of_one_base(has_dependent=has_dependent)
+
+    rounds = pass_all_tests(desk)
+
+    assert set(desk.list_stages()) == {"merged"}
+    assert [len(jobs) for jobs in rounds[has_dependent:]] == [1] * len(rounds[has_dependent:])
+    calls = [entry.path for entry in desk.world.journal if isinstance(entry, Requested)]
+    assert sum(path.endswith("/update-branch") for path in calls) == 4
+
+
+@pytest.mark.long
+def test_running_check_holds_up_the_next_of_its_base_for_a_while_and_a_missing_one_does_not():
+    required = acts.RequireCheck("anna", parse_issue_name(FIRST).repo, "ci")
+    desk = request_pulls_of_one_base(prepare=lambda desk: desk.act(required))
+    assert pass_all_tests(desk)[-1] == [914]
+
+    desk.start_checks("DevTools#911")
+    desk.do(acts.Push, "DevTools#912", {"c.py": "1"})
+    desk.merge()
+    assert "waits behind" in list_notes(desk)["DevTools#912"]
+    desk.wait(MAX_TURN)
+    assert desk.find_job("DevTools#912")

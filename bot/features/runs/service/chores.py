@@ -5,6 +5,7 @@ from bot.features.runs.chore_arguments import Chores
 from bot.features.runs.service.drops import list_revert_jobs
 from bot.features.runs.service.merge_tests import map_merge_test_jobs
 from bot.features.runs.service.pins import list_pin_jobs
+from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
 from bot.state.feature_tables.standing_back import is_standing_back
 
 
@@ -16,4 +17,5 @@ def list_chores(caller: Caller, profile: str) -> Chores:
         reverts=tuple(list_revert_jobs(caller, profile)),
         pins=tuple(list_pin_jobs(caller, profile)),
         merge_tests=tuple(map_merge_test_jobs(caller, profile).values()),
+        offering_runners=() if profile else tuple(sorted(MERGE_TEST_OFFERS.of(caller.state))),
     )

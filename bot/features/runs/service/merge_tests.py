@@ -4,8 +4,10 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
 from bot.features.merging.dependencies import list_issues_of_pull
+from bot.features.merging.testers import has_vouched_for
 from bot.features.runs import merge_test_arguments as types
 from bot.features.runs.merge_test_facts import MergeTestCalled, MergeTestOfferCalled
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.merge_tests import (
     MERGE_TEST_OFFERS,
@@ -29,9 +31,15 @@ def map_merge_test_jobs(caller: Caller, profile: str) -> dict[IssueId, types.Mer
             order = pinned.note.test if pinned.note else None
             if order is None or order.after != find_last_test_entry(pinned.pull, state):
                 continue
+            if _is_remote(caller) and not has_vouched_for(profile, pinned.pull, state):
+                continue
             if profile in ("", pinned.test_plan.profile) and pinned.pull.repo in caller.works:
                 jobs[pinned.pull] = _build_job(request, pinned, order, caller)
     return jobs
+
+
+def _is_remote(caller: Caller) -> bool:
+    return not caller.for_terminal and caller.grant != OPERATOR_GRANT
 
 
 def _build_job(
@@ -57,6 +65,9 @@ def _build_job(
         issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
         order=max(request.entry, order.after),
+        commits_before_plan=tuple(
+            row for row in order.commits_before_plan if row[0] in caller.sees
+        ),
     )
 
 
@@ -84,8 +95,10 @@ async def record_merge_test(calls: Calls, caller: Caller, report: types.ReportMe
 async def record_offer(calls: Calls, caller: Caller, params: types.OfferMergeTests) -> bool:
     """Record a runner's offer, and return whether it is new."""
     profile = caller.holder.agent
-    runner = f"{profile}/{params.runner}"
-    offer = MergeTestOffer(profile, params.patterns) if params.patterns else None
+    is_remote = _is_remote(caller)
+    # An agent's token must not replace or withdraw the offer of the operator's runner.
+    runner = f"{profile}/{params.runner}" + (" (remote)" if is_remote else "")
+    offer = MergeTestOffer(profile, params.patterns, is_remote) if params.patterns else None
     if MERGE_TEST_OFFERS.of(caller.state).get(runner) == offer:
         return False
     await calls.submit_and_await_decision(MergeTestOfferCalled(runner, offer))
