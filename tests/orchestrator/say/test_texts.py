@@ -51,6 +51,12 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "summary_list.name": ("finished",),
 }
 """What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
+MERGE_NOTE = {
+    **dict.fromkeys(("pull", "links", "commit", "waiver"), HOSTILE),
+    **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
+    "is_by_agent": True,
+}
+MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running")
 
 
 STRINGS = {
@@ -96,6 +102,9 @@ STRINGS = {
     "CommandsHandled.digests": "digests of commands",
     "CommandsHandled.mistaken": "some of the same digests",
     "CrewAnswered.step": "one of our own steps",
+    "MergeCleared.base_commit": "the id of a commit",
+    "MergeEnded.merge_commit": "the id of a commit",
+    "MergeTestOfferChanged.runner": "a registered agent, and the short name of its runner",
     "MergeHeadMoved.head": "the id of a commit",
     "DraftFailed.trouble": "written by earlier versions only",
     "DraftTextRecorded.trouble": "what a model's provider said, for the operator alone",
@@ -150,6 +159,8 @@ def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
         name: [HOSTILE] if name in many else commands if name in lists else HOSTILE
         for name in takes
     }
+    if takes == ("note",) and (text.startswith("note_") or text in MERGE_NOTE_PARTS):
+        fixed["note"] = MERGE_NOTE
     chosen = {
         name: some for name in takes if (some := CHOSEN.get(f"{text}.{name}", CHOSEN.get(name)))
     }
