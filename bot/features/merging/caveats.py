@@ -4,6 +4,7 @@ from collections.abc import Collection, Mapping
 from enum import StrEnum
 
 from bot.features.merging.dependencies import list_issues_of_pull
+from bot.features.merging.later_words import has_unread_command
 from bot.features.merging.remarks import has_unanswered_remark
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.frozen import dataclass
@@ -17,7 +18,7 @@ from bot.state.feature_tables.repairs import (
     list_repair_causes,
 )
 from bot.state.model import State
-from bot.vocabulary import IssueId
+from bot.vocabulary import Instant, IssueId
 from bot.work.manual_steps import is_manual_step
 
 
@@ -27,6 +28,7 @@ class CaveatKind(StrEnum):
     REPAIR_RUNS = "repair-runs"
     CHANGES_REQUESTED = "changes-requested"
     UNANSWERED = "unanswered"
+    UNREAD_COMMAND = "unread-command"
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
     WORK_REMOVED = "work-removed"
@@ -57,6 +59,18 @@ async def list_pulls_with_remarks(
         if _find_concern(pull, state) is not CaveatKind.CHANGES_REQUESTED
         if (remote := find_remote_repository(pull.repo, state, send))
         if await has_unanswered_remark(remote_pull, remote, state)
+    ]
+
+
+async def list_pulls_with_unread_commands(
+    pulls: Collection[IssueId], state: State, send: Send, before: Instant
+) -> list[MergeCaveat]:
+    """Return a warning for each of ``pulls`` with a command that a request would overrule unseen. Raises Outage."""
+    return [
+        MergeCaveat(pull, CaveatKind.UNREAD_COMMAND)
+        for pull in pulls
+        if (remote := find_remote_repository(pull.repo, state, send))
+        if await has_unread_command(pull, remote, state, before)
     ]
 
 

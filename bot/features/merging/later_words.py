@@ -12,6 +12,7 @@ from bot.github.objects import GitHubAccount, parse_review_verdict, to_actor, to
 from bot.record.snapshots import Verdict
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
 from bot.state.feature_tables.repairs import RepairReason, get_repair_state
+from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
 
 MIN_WAIT_FOR_COMMAND = Duration(30_000)
@@ -85,6 +86,34 @@ async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteReposit
     )
     threads = {pull, *list_issues_of_pull(pull, state), *plans}
     since = max(_get_second_of_request(candidate), candidate.now - MAX_WAIT_FOR_COMMAND)
+    return await _fetch_comments(pull, threads, since, remote, state=state)
+
+
+async def has_unread_command(
+    pull: IssueId, remote: RemoteRepository, state: State, before: Instant
+) -> bool:
+    """Return whether ``pull`` or one of its issues has a command from ``before`` that polling has not brought yet."""
+    threads = {item for item in (pull, *list_issues_of_pull(pull, state)) if item in state.items}
+    since = state.recorded_at - MAX_WAIT_FOR_COMMAND
+    for text in await _fetch_comments(pull, threads, since, remote, state=state):
+        if (
+            text.written_at
+            and state.items[text.thread].updated_at < to_instant(text.written_at) < before
+            and _is_command_of_person(text, state)
+            and await remote.may_triage(to_actor(text.user))
+        ):
+            return True
+    return False
+
+
+def _is_command_of_person(text: _Text, state: State) -> bool:
+    return bool(text.body and is_by_person(text.body) and has_command(text.body, state))
+
+
+async def _fetch_comments(
+    pull: IssueId, threads: set[IssueId], since: int, remote: RemoteRepository, *, state: State
+) -> list[_Text]:
+    """Fetch the comments in ``threads`` and on the lines of ``pull``, from the time ``since`` on."""
     query = (("since", f"{datetime.fromtimestamp(since // 1_000, UTC):%Y-%m-%dT%H:%M:%SZ}"),)
     on_lines = ListEndpoint(
         "comments", f"pulls/{pull.number}/comments", ChangedComment, query, size=100
@@ -110,5 +139,8 @@ def _may_be_unread_command(text: _Text, candidate: MergeCandidate) -> bool:
         return False
     written_at = to_instant(text.written_at)
     wait = MAX_WAIT_FOR_COMMAND if thread.updated_at < written_at else MIN_WAIT_FOR_COMMAND
-    is_new = candidate.request.at < written_at and candidate.now < written_at + wait
-    return is_new and is_by_person(text.body) and has_command(text.body, state)
+    # The comment that made the request has exactly its time.
+    is_later = (
+        written_at >= _get_second_of_request(candidate) and written_at != candidate.request.at
+    )
+    return is_later and candidate.now < written_at + wait and _is_command_of_person(text, state)

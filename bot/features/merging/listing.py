@@ -7,6 +7,7 @@ from bot.features.merging.caveats import (
     MergeCaveat,
     list_missing_issues,
     list_pulls_with_remarks,
+    list_pulls_with_unread_commands,
     list_unfinished_pulls,
 )
 from bot.features.merging.dependencies import map_dependents
@@ -126,6 +127,7 @@ async def fetch_merge_listing(
     caveats = (
         *list_unfinished_pulls(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
+        *await list_pulls_with_unread_commands(pulls, state, send, written_at),
         *missing,
     )
     dependents = map_dependents([pull for pull in shown if pull not in refused], audience)

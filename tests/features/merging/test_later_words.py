@@ -85,6 +85,21 @@ def test_request_to_merge_overrules_an_earlier_repair(is_read_late):
     set_status(harness, pull, "success")
 
     assert read_progress(harness, harness.plan).stage == "merged"
+    assert not any("stops the merge" in text for text in harness.list_reply_texts(pull))
+
+
+@pytest.mark.parametrize("is_on_issue", [False, True])
+def test_list_warns_of_a_command_until_ecos_hears_of_it(is_on_issue):
+    desk = make_desk()
+    desk.wait(5_000)
+    desk.say("anna", desk.issues[0] if is_on_issue else FIRST, "/ecos repair not like this")
+    held_back = desk.world.due_webhooks(desk.now)
+    assert any("new command" in row.note for row in desk.ask(ListMerge(FIRST)).warnings)
+
+    for webhook in held_back:
+        desk.receive(webhook)
+    desk.settle()
+    assert not desk.ask(ListMerge(FIRST)).warnings
 
 
 @pytest.mark.parametrize(

@@ -109,6 +109,7 @@ class Morning:
         hosting = self._hosting = Hosting(lab)
         self._oracle = Oracle(hosting, self._tasks)
         self._people = People(hosting, self._oracle, self._dice)
+        self._user = User(machine, self._people)
         await read_without_http(lab.stage)
         for repository in REPOSITORIES:
             hosting.push_edit(repository, "write defs/core.1 'core 1'")
@@ -194,7 +195,7 @@ class Morning:
             await self._let_ecos_work()
         for _ in range(MAX_ROUNDS):
             with suppress(Outage):  # The bot was killed, and the user comes back later.
-                await User(self._machine, self._people).take_turn()
+                await self._user.take_turn()
             await self._let_ecos_work()
             if self._oracle.is_finished():
                 break
@@ -205,6 +206,8 @@ class Morning:
         assert not self._mishaps[1:], "Nobody has disturbed the merges."
 
     def _play_mishap(self):
+        if self._user.is_deciding and People.request_changes in self._mishaps[:1]:
+            return
         find_pull = self._hosting.find_unmerged_pull
         tasks = [
             task for task in self._tasks if task not in self._oracle.dropped and find_pull(task)

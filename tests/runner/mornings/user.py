@@ -22,12 +22,18 @@ class User:
 
     machine: RunnerMachine
     people: People
+    is_deciding: bool = False
+    """Whether the user is between a list and the request, which overrules what was said meanwhile."""
 
     async def take_turn(self):
         lines = await self._read_brief()
         if not ([*filter(self._follow_advice, lines)] or [*filter(self._remove_dependency, lines)]):
             for plan in self.people.dice.sample(PLANS, k=len(PLANS)):
-                await self._ask_for_merge(plan)
+                self.is_deciding = True
+                try:
+                    await self._ask_for_merge(plan)
+                finally:
+                    self.is_deciding = False
 
     async def _read_brief(self):
         lab = self.machine.lab
@@ -75,9 +81,9 @@ class User:
         for row in listed.request:
             if "can't be rebased" in row.note:  # A merge commit has resolved a conflict.
                 self.people.hosting.allow_squash(row.item)
-        is_change_missing = any(
-            "request for changes" in row.note or "being repaired" in row.note
-            for row in listed.warnings
+        warnings = " ".join(row.note for row in listed.warnings)
+        is_change_missing = re.search("for changes|being repaired", warnings) or (
+            "nobody has answered" in warnings and self.people.oracle.wishes
         )
         if listed.pulls and not (listed.is_running or is_change_missing):
             shown = tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)

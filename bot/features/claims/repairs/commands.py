@@ -51,7 +51,7 @@ from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.merges import is_awaiting_merge
+from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
@@ -153,6 +153,13 @@ def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
     ]
 
 
+def _stops_merge(pull: IssueId, speaker: Speaker, state: State) -> bool:
+    """Return whether ``pull`` waits for a merge that was asked for before the command was written."""
+    found = find_merge_request(pull, state) if is_awaiting_merge(pull, state) else None
+    # GitHub states the time of a comment in whole seconds.
+    return found is not None and speaker.at // 1_000 >= found[0].at // 1_000
+
+
 def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Record a request to repair an agent's pull request.
 
@@ -199,7 +206,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
             count_facts += (StopLifted(issue),)
         issue = named_issue
-    reply = RepairStopsMerge() if is_awaiting_merge(pull, state) else None
+    reply = RepairStopsMerge() if _stops_merge(pull, speaker, state) else None
     if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
         return CommandAnswer(reply, count_facts)
     if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
