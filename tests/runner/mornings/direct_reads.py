@@ -25,10 +25,9 @@ class _DirectReads:
 
 
 async def read_without_http(stage):
-    """Restart the bot of ``stage`` with direct reads."""
+    """Restart the bot of ``stage`` with direct reads. Only for an App: with a token, it would not know its writes."""
     bot = stage.bot
-    token = f"ghp_demo{stage.polled.user.id}" if stage.polled else None
-    port = Port(stage.world, signed=None, user=token, cache={})
+    port = Port(stage.world, signed=None, cache={})
     await bot.end()
     bot.adapters = replace(bot.adapters, github=lambda client: _DirectReads(stage, port, client))
     await bot.begin()

@@ -110,7 +110,8 @@ class Morning:
         self._oracle = Oracle(hosting, self._tasks)
         self._people = People(hosting, self._oracle, self._dice)
         self._user = User(machine, self._people)
-        await read_without_http(lab.stage)
+        if not self._poll:
+            await read_without_http(lab.stage)
         for repository in REPOSITORIES:
             hosting.push_edit(repository, "write defs/core.1 'core 1'")
         steps = dict.fromkeys(("shop/web", "shop/cli"), RepositorySteps(siblings=("shop/api",)))

@@ -78,6 +78,12 @@ class User:
         for part in ("request", "pulls", "left_out", "warnings"):
             for row in getattr(listed, part):
                 print(f"  {plan}, {part}: {row.item} {row.stage} {row.note}")
+        pulls = map(self.people.hosting.get_name, self.people.hosting.list_open_pulls())
+        for pull in {*pulls} - {plan, *(row.item for row in (*listed.pulls, *listed.left_out))}:
+            # All its issues are dropped, but it still has a person's commit.
+            words = f"depends on {pull.removeprefix('shop/')}, which this merge does not finish"
+            if any(words in row.note for row in listed.left_out):
+                await self._ask_for_merge(pull)
         for row in listed.request:
             if "can't be rebased" in row.note:  # A merge commit has resolved a conflict.
                 self.people.hosting.allow_squash(row.item)
