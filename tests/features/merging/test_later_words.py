@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.merging.arguments import ListMerge
+from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.candidate import MergeCandidate
 from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, judge_known_requests
 from bot.features.merging.write import is_merge_under_way
@@ -247,3 +247,15 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
     assert is_warned()
     desk.say("anna", FIRST, f"Done.\n\n{render_agent_mark('ab')}")
     assert not is_warned()
+
+
+def test_merge_waits_for_a_command_that_was_written_in_the_second_of_the_request():
+    desk = make_desk()
+    desk.start_checks(FIRST)
+    desk.wait(5_100 - desk.now % 1_000)
+    (row,) = desk.ask(ListMerge(FIRST)).pulls
+    desk.say("anna", FIRST, "/ecos merge --cancel")
+    desk.world.due_webhooks(desk.now)
+    desk.ask(RequestMerge(FIRST, (ShownPull(row.item, row.head, row.base),)))
+    pass_check_before_ecos_hears(desk)
+    assert desk.list_merged() == []
