@@ -322,3 +322,15 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
     deliver(harness, repair, "DECISION: Cents\nDECISION: Euros")
     decisions = Visitor(harness, "anna").json(path_of(harness))["decisions"]
     assert [row["agent_decision"] for row in decisions] == ["Cents", "Euros"]
+
+
+def test_review_page_lists_dropped_issues_but_not_completed_ones():
+    harness = RunHarness()
+    duplicate = harness.part()
+    harness.does(acts.CloseIssue, "anna", harness.issue)
+    anna = Visitor(harness, "anna")
+    assert "Dropped issues" not in anna.html(path_of(harness))
+
+    harness.does(acts.CloseIssue, "anna", duplicate, False, "duplicate")
+
+    assert duplicate in anna.html(path_of(harness)).partition("Dropped issues")[2]

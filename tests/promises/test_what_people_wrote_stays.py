@@ -28,7 +28,12 @@ from tests.conftest import LONG
 from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 from tests.promises.every_action_under_every_fault_harness import CASES, LABEL, TROUBLES
 
-CLOSING = ("a finished issue", "an issue that a merge closes", "an issue that needs no change")
+CLOSING = (
+    "a dropped issue",
+    "a finished issue",
+    "an issue that a merge closes",
+    "an issue that needs no change",
+)
 EDITING = "edited lines"
 NUMBERS = r"(?: \(#[0-9]+(?:, #[0-9]+)*\))?"
 FORGED = append_marker(

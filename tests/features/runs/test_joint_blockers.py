@@ -93,3 +93,25 @@ def test_closed_pull_request_holds_all_its_issues_but_the_first(crew):
     assert crew.standing(second) == "in review"
     crew.finish(acts.CloseIssue, API)
     assert (crew.standing(crew.issue), crew.standing(second)) == ("ready", "on hold")
+
+
+def test_blocker_whose_parts_are_done_has_joined_only_if_it_consists_of_them(crew):
+    blocker = crew.open("anna", API, "A stage")
+    part = crew.open("anna", API, "Split off", f"Part of gerivdb/{blocker}")
+    issue = crew.add(API, blocker)
+    crew.does(acts.CloseIssue, "anna", part)
+    assert not can_begin(crew, issue)
+    crew.rewrite("anna", blocker, f"## Sub-issues\n\n- [x] gerivdb/{part}\n")
+    assert can_begin(crew, issue)
+
+
+def test_tracked_plan_without_parts_has_not_joined(crew):
+    blocker = crew.open("anna", API, "A stage")
+    crew.says("anna", blocker, "/ecos track")
+    assert not can_begin(crew, crew.add(API, blocker))
+
+
+def test_sub_plan_with_an_unresolved_blocker_has_not_joined(crew):
+    sub_plan = crew.open("anna", API, "A stage", "Depends on #9999")
+    crew.rewrite("anna", crew.issue, f"Part of gerivdb/{sub_plan}")
+    assert crew.id(sub_plan) in read_work(crew).list_leaf_items(crew.id(sub_plan))

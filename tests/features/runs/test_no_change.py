@@ -9,10 +9,12 @@ from bot.features.claims.tools import holds
 from bot.features.claims.tools.arguments import Answer, Ask
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs.turns.texts import render_turn
+from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import list_needed_pulls
 from bot.vocabulary import Language
+from bot.work.joint import list_unmerged_prerequisites
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
@@ -196,3 +198,28 @@ def test_already_done_after_an_attempt_that_left_work_is_an_ordinary_question():
     harness.end(harness.job(), AgentAttemptEnding.TESTS_FAILED)
     ask_in_next_job(harness)
     assert find_unconfirmed_no_change(harness.id(harness.issue), harness.state) is None
+
+
+def test_issue_passes_on_its_blockers_only_while_it_is_said_to_need_no_change():
+    harness = JointHarness()
+    harness.join(harness.job())
+    middle = harness.add(WEB, harness.issue)
+    last = harness.add(APP, middle)
+
+    def list_prerequisites():
+        harness.settle()
+        issues = list_unmerged_prerequisites(harness.id(last), view(harness).work)
+        return [*map(harness.format_issue_name, issues)]
+
+    ask_in_next_job(harness)
+    assert list_prerequisites() == [harness.issue]
+    outside = harness.open("anna", API, "Outside")
+    text = harness.text(middle)
+    harness.rewrite("anna", middle, f"{text}\nDepends on gerivdb/{outside}")
+    assert list_prerequisites() == [harness.issue]
+    harness.rewrite("anna", middle, text)
+    harness.ask(Answer(middle, "No, it is missing."))
+    assert list_prerequisites() == [middle]
+    ask_in_next_job(harness, "Which colour?")
+    harness.does(acts.CloseIssue, "anna", middle)
+    assert list_prerequisites() == []
