@@ -83,6 +83,17 @@ def build_items_call(installation: InstallationId, repo: RepoName, state: str = 
     return Call(installation, "GET", path, (("state", state), *_OLDEST_FIRST))
 
 
+def build_recently_closed_call(installation: InstallationId, repo: RepoName, count: int) -> Call:
+    """Build the request for the ``count`` closed items of a repository that changed last."""
+    query = (
+        ("state", "closed"),
+        ("sort", "updated"),
+        ("direction", "desc"),
+        ("per_page", str(count)),
+    )
+    return Call(installation, "GET", f"{build_repository_path(repo)}/issues", query)
+
+
 def read_items(outcome: Outcome) -> tuple[FetchedItem, ...]:
     """Return the items of one page, or none if there is no such list.
 

@@ -283,6 +283,7 @@ class AttemptExecutor:
         """
         branch = workspace.branch
         workspace.issue_to_revert = self.job.issue_to_revert
+        workspace.repairs_whole_pull = self.job.repairs_whole_pull
         workspace.removed_commits = self.job.joint.removed_commits if self.job.joint else ()
         if workspace.has_unpublished_commit:
             # First, since rebasing work twice would put conflict markers inside conflict markers.

@@ -7,6 +7,7 @@ from bot.frozen import dataclass
 
 ISSUE_TRAILER = "Ecos-Issue"
 DROP_TRAILER = "Ecos-Dropped"
+WHOLE_REPAIR_LINE = "Ecos-Repairs: pull-request"
 _REVERTED_COMMIT = re.compile(r"^This reverts commit ([0-9a-f]{7,64})\b", re.MULTILINE)
 
 
@@ -23,6 +24,12 @@ class BranchCommit:
     def body(self) -> str:
         """The message without its subject, which may be an issue's title and so states nothing."""
         return self.message.partition("\n")[2]
+
+    @property
+    def repairs_whole_pull(self) -> bool:
+        """Whether the commit is a repair for all issues, and was not squashed with the work of one."""
+        marks = self.body.splitlines().count(WHOLE_REPAIR_LINE)
+        return marks > 0 and marks == self.body.count(f"{ISSUE_TRAILER}:")
 
     def list_issues(self, trailer: str = ISSUE_TRAILER) -> list[int]:
         """List the issues that ``trailer`` names. A squash leaves trailers in the middle of a message."""

@@ -288,3 +288,19 @@ async def test_terminal_drops_only_with_yes(machine):
 
     code, printed, _ = await ecos(environment, "drop", table, "--yes", "--json")
     assert (code, json.loads(printed)["stage"]) == (0, "out")
+
+
+async def test_drop_of_the_first_issue_reverts_its_own_repair_and_keeps_that_of_the_whole(machine):
+    lab = machine.lab
+    table, index = await plan_two_issues(machine)
+    await machine.run_once(OWN_FILE)
+    lab.comment("shop/api#4", "/ecos repair sort the index")
+    assert await machine.run_once("echo sorted > issue-2.txt") == DELIVERED
+    lab.comment(table, "/ecos repair add a column")
+    assert await machine.run_once("echo name > column.txt") == DELIVERED
+
+    assert await drop(machine, table) == "out"
+
+    assert list_changed_files(lab, index) == ["issue-2.txt"]
+    assert read_file(lab, index, "issue-2.txt") == "sorted\n"
+    assert await list_mergeable(machine) == ["shop/api#4"]

@@ -31,7 +31,6 @@ from bot.state.feature_tables.pull_tests import (
     get_pull_tests,
     list_stand_ins,
 )
-from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.repairs import (
     RepairReason,
     find_issue_for_repair,
@@ -45,6 +44,7 @@ from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language, TextId
 from bot.work.endings import get_end_reason
 from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
+from bot.work.pulls import list_issues_worked_on
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind
 from bot.work.texts import render_reason
 
@@ -248,12 +248,10 @@ def _describe_dependency(dependency: DependencyFinding, audience: Audience) -> J
 
 def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
     """Return the issues that ``pull`` closes or implements, as far as the readers may see them."""
-    near = audience.work.get_neighbours(pull)
     return [
         issue
-        for issue in sorted({*near.closes, *near.implements})
+        for issue in sorted(list_issues_worked_on(pull, audience.state, with_inferred=True))
         if audience.can_see_item(issue) and issue in audience.state.items
-        if not is_work_removed(issue, pull, audience.state)
     ]
 
 

@@ -32,6 +32,7 @@ class CaveatKind(StrEnum):
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
     WORK_REMOVED = "work-removed"
+    SEEMS_DROPPED = "seems-dropped"
     MISSING = "missing"
     MANUAL_STEP = "manual-step"
 

@@ -11,7 +11,7 @@ from bot.features.merging.caveats import (
     list_unfinished_pulls,
 )
 from bot.features.merging.dependencies import map_dependents
-from bot.features.merging.dropped_work import fetch_dropped_issues
+from bot.features.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
 from bot.features.merging.remote_repository import (
     MergeablePull,
     fetch_pull,
@@ -96,6 +96,7 @@ async def fetch_merge_listing(
     refused = {}
     just_merged = []
     trusted = set()
+    of_outsiders = set()
     for pull in sort_for_merging(open_pulls, audience):
         remote_pull = await fetch_pull(pull, state, send)
         if remote_pull is not None and remote_pull.merged_at:
@@ -106,11 +107,13 @@ async def fetch_merge_listing(
         is_by_writer = await may_merge(to_actor(remote_pull.user), [pull], state, send)
         if is_by_writer and remote_pull.is_from_own_repository:
             trusted.add(pull)
+        if pull != item and not is_by_writer:
+            of_outsiders.add(pull)
         if pull not in old_enough:
             refused[pull] = LeftOut(pull, OmissionReason.JOINED_LATER)
-        elif pull != item and not is_by_writer:
+        elif pull in of_outsiders:
             refused[pull] = LeftOut(pull, OmissionReason.OUTSIDER)
-        elif dropped := await fetch_dropped_issues(pull, state, send):
+        elif dropped := await fetch_dropped_issues(pull, remote_pull.head_commit, state, send):
             refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped))
     side_pulls = {pull for pull in shown if shown[pull].is_for_side_branch}
     selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls)
@@ -128,9 +131,10 @@ async def fetch_merge_listing(
         *list_unfinished_pulls(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),
+        *await fetch_drop_caveats(pulls, state, send),
         *missing,
     )
-    dependents = map_dependents([pull for pull in shown if pull not in refused], audience)
+    dependents = map_dependents([pull for pull in shown if pull not in of_outsiders], audience)
     caveats = await add_removal_caveats(caveats, pulls, state, send)
     updatable = [
         pull

@@ -107,7 +107,7 @@ async def _judge_pull(
     if ending := change or await _find_reason_to_stop(candidate, send):
         return ending
     if list_dropped_issues(pinned.pull, state) and (
-        hold := await judge_dropped_work(pinned.pull, state, send)
+        hold := await judge_dropped_work(candidate, send)
     ):
         return hold
     if not await remote.may_write(candidate.request.by):
@@ -152,6 +152,8 @@ async def _judge_pull(
         return verdict
     if is_related_clear and (hold := await judge_related_pulls(candidate, is_related_clear, send)):
         return hold
+    if hold := await judge_dropped_work(candidate, send):
+        return hold
     if hold := await judge_unread_words(candidate, remote):
         return hold
     return await _take_last_look(candidate, remote, checks, base_commit)
@@ -184,9 +186,7 @@ async def _judge_in_advance(
         return WAIT
     if hold := judge_removed_work(candidate):
         return hold
-    if hold := await judge_dropped_work(
-        candidate.pinned.pull, candidate.audience.state, remote.send
-    ):
+    if hold := await judge_dropped_work(candidate, remote.send):
         return hold
     if do_checks_count_in_advance(candidate.pinned.pull, candidate.audience.state):
         checks = await fetch_pull_checks(remote_pull, remote)
@@ -214,8 +214,6 @@ async def _take_last_look(
     change = _find_change_since_request(pinned, remote_pull) or _find_update(pinned, remote_pull)
     if verdict := change or judge_merge_state(candidate, remote_pull, checks):
         return verdict
-    if hold := await judge_dropped_work(pinned.pull, candidate.audience.state, remote.send):
-        return hold
     if await judge_merge_test(candidate, remote.send, base_commit):
         return WAIT  # A sibling has moved. The next look orders the test.
     has_base_moved = await remote.fetch_branch_tip(pinned.base) != base_commit

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable
 from bot.features.merging.candidate import WAIT, Hold, MergeCandidate
 from bot.features.merging.check_reports import fetch_pull_checks
 from bot.features.merging.dependencies import map_dependents
+from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.frozen import replace
 from bot.github.pulls import Send
@@ -63,12 +64,14 @@ def do_checks_count_in_advance(pull: IssueId, state: State) -> bool:
 
 
 async def _judge_left_out(pull: IssueId, candidate: MergeCandidate, send: Send) -> Hold | None:
-    """Stop the candidate if ``pull``, a dependent in its plan that cannot merge yet, has a conflict or fails."""
+    """Stop the candidate if ``pull``, a dependent that was left out, has dropped work or a conflict, or fails."""
     state = candidate.audience.state
     remote = find_remote_repository(pull.repo, state, send)
     remote_pull = await remote.fetch_pull(pull.number) if remote else None
     if remote is None or remote_pull is None or remote_pull.state != "open":
         return None
+    if await fetch_dropped_issues(pull, remote_pull.head_commit, state, send):
+        return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_DROPPED, items=(pull,)))
     if remote_pull.mergeable is None:
         return WAIT
     failed: tuple[str, ...] = ()

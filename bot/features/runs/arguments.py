@@ -235,6 +235,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     depends_on: tuple[str, ...] = ()
     dropped: tuple[str, ...] = ()
     """The dropped issues on which the work was built, and whose work must not come back."""
+    repairs_whole_pull: bool = False
+    """Whether this repair is for all issues of a joint pull request, and so stays if this issue is dropped."""
     issue_to_revert: int | None = None
     """The dropped issue whose revert has conflicts, which this repair resolves."""
     is_last: bool = False

@@ -7,7 +7,7 @@ work only if nothing of it is left. One that is reverted or gone has kept it if 
 from collections.abc import Iterable, Sequence
 
 from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.github.files.changed_lines import (
     Change,
     collect_paths,
@@ -35,7 +35,13 @@ from bot.state.feature_tables.branch_readings import (
     list_delivered_work,
 )
 from bot.state.model import State
-from bot.text.issue_commits import DROP_TRAILER, ISSUE_TRAILER, BranchCommit, find_issue_commits
+from bot.text.issue_commits import (
+    DROP_TRAILER,
+    ISSUE_TRAILER,
+    BranchCommit,
+    find_issue_commits,
+    list_commits_in_effect,
+)
 from bot.vocabulary import InstallationId, IssueId, RepoName
 
 MIN_KEPT_SHARE = 0.5
@@ -79,10 +85,11 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     name = repository.snapshot.name
     call = build_pull_commit_range_call(repository.installation, name, pull.number)
     shown = parse_answer(await send(call), _Pull, "a pull request")
-    reading = BranchReading(shown.head.sha, is_final=shown.merged_at is not None)
+    earlier = get_branch_reading(pull, state)
+    reading = replace(earlier, head=shown.head.sha, is_final=shown.merged_at is not None)
     delivered = list_delivered_work(pull, state)
     history = _History(send, repository.installation, name, shown.base.sha)
-    is_read = get_branch_reading(pull, state).head == reading.head
+    is_read = earlier.head == reading.head
     whole = None if is_read else await history.compare(shown.base.sha, reading.head)
     if whole is None:
         return BranchWork(reading, delivered)
@@ -99,7 +106,9 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
         newer = await history.compare(reading.head, shown.head.ref)
         if newer and newer.total_commits:
             raise Outage("GitHub does not show the pull request's newest commit yet")
-    return BranchWork(reading, delivered, kept, lost)
+    present = [work for work in delivered if verdicts[work.issue] is not False]
+    strays = tuple(IssueId(pull.repo, number) for number in await branch.find_strays(present))
+    return BranchWork(replace(reading, strays=strays), delivered, kept, lost)
 
 
 class _History:
@@ -161,6 +170,7 @@ class _Branch:
         self._whole = whole
         self._whole_change = count_changed_lines(whole.files)
         self._head = head
+        self._first_commits = {work.commit for work in delivered}
         self._issue_by_commit = {
             sha: work.issue for work in delivered for sha in (work.commit, *work.repairs)
         }
@@ -170,8 +180,10 @@ class _Branch:
     def _name_issue(self, commit: ComparedCommit) -> BranchCommit:
         """Return ``commit`` with its issue's trailer, which a runner writes only on a plan's branch."""
         issue = self._issue_by_commit.get(commit.sha)
-        trailer = f"\n\n{ISSUE_TRAILER}: {issue.number}" if issue else ""
-        return BranchCommit(commit.sha, commit.commit.message + trailer)
+        named = BranchCommit(commit.sha, commit.commit.message)
+        if issue is None or issue.number in named.list_issues():
+            return named
+        return BranchCommit(commit.sha, f"{named.message}\n\n{ISSUE_TRAILER}: {issue.number}")
 
     def list_named_commits(self, issue: IssueId) -> tuple[str, ...]:
         return tuple(
@@ -205,6 +217,22 @@ class _Branch:
             sum(from_base[line] for line in from_base if line.text)
             > change.total() * MIN_KEPT_SHARE
         )
+
+    async def find_strays(self, present: Sequence[DeliveredWork]) -> list[int]:
+        """Find the issues, other than those of the ``present`` work, of which a commit still shows in the files."""
+        present_issues = {work.issue.number for work in present}
+        strays = set[int]()
+        for commit in list_commits_in_effect([*self._commits.values()]):
+            issues = set(commit.list_issues()) - present_issues
+            is_for_all = commit.repairs_whole_pull or commit.list_issues(DROP_TRAILER)
+            if not issues or is_for_all or commit.sha in self._first_commits:
+                continue
+            change = await self._history.fetch_change(commit.sha)
+            explained = await self._history.sum_changes(work.commit for work in present)
+            is_unknown = not change or len(self._whole.files) >= MAX_COMPARISON_FILES
+            if is_unknown or change & (self._whole_change - explained):
+                strays |= issues
+        return sorted(strays)
 
     def _was_dropped_by_agent(self, issue: IssueId) -> bool:
         of_agents = self._commits.keys() & self._issue_by_commit.keys()

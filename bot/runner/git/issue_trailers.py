@@ -4,15 +4,21 @@ from collections.abc import Collection
 
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord
-from bot.text.issue_commits import ISSUE_TRAILER, BranchCommit, find_issue_commits
+from bot.text.issue_commits import (
+    ISSUE_TRAILER,
+    WHOLE_REPAIR_LINE,
+    BranchCommit,
+    find_issue_commits,
+)
 
 
-def add_issue_trailer(message: str, issue: int) -> str:
+def add_issue_trailer(message: str, issue: int, *, repairs_whole_pull: bool = False) -> str:
     """Append the trailer that names ``issue`` to a commit message.
 
     It is no closing keyword, since GitHub would obey that even after a revert.
     """
-    return f"{message}\n\n{ISSUE_TRAILER}: {issue}"
+    scope = f"{WHOLE_REPAIR_LINE}\n" if repairs_whole_pull else ""
+    return f"{message}\n\n{scope}{ISSUE_TRAILER}: {issue}"
 
 
 async def read_branch_commits(git: Git, head: str, base: str) -> list[BranchCommit]:

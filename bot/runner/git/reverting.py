@@ -12,9 +12,16 @@ from bot.text.issue_commits import DROP_TRAILER, BranchCommit, list_commits_in_e
 
 
 async def list_commits_to_revert(git: Git, head: str, base: str, issue: int) -> list[BranchCommit]:
-    """List the commits of ``issue`` that are in effect on the branch at ``head``, oldest first."""
+    """List the commits of ``issue`` that are in effect on the branch at ``head``, oldest first.
+
+    A repair of the whole pull request stays, although it names the issue in whose run it was made.
+    """
     commits = list_commits_in_effect(await read_branch_commits(git, head, base))
-    return [commit for commit in commits if issue in commit.list_issues()]
+    return [
+        commit
+        for commit in commits
+        if issue in commit.list_issues() and not commit.repairs_whole_pull
+    ]
 
 
 def build_revert_message(commits: Sequence[BranchCommit], issue: int) -> str:

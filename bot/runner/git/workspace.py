@@ -97,6 +97,7 @@ class Workspace:
         """
         self.issue_to_revert: int | None = None
         """The dropped issue whose work :meth:`prepare` takes out of the files."""
+        self.repairs_whole_pull = False
         self.removed_commits: tuple[str, ...] = ()
         """The commits on the plan's branch whose work the bot has found to be taken out."""
         self.shared_objects_folder = self._clone.path / "objects"
@@ -636,7 +637,9 @@ class Workspace:
         if self._joint_branch:
             revert_message = await reverting.describe_revert(self._clone.git, record)
             # With this issue's trailer, dropping it too would bring the reverted work back.
-            message = revert_message or add_issue_trailer(message, self.ref.number)
+            message = revert_message or add_issue_trailer(
+                message, self.ref.number, repairs_whole_pull=self.repairs_whole_pull
+            )
             if self.merges_base and changes.edited and not record.had_conflicts:
                 subject = f"Merge branch '{self.base}'"
                 parents = (

@@ -19,6 +19,8 @@ class BranchReading:
     """The commit at which the branch was read. It is empty if a runner has reported a push since."""
     is_final: bool = False
     """Whether the pull request was merged at that commit."""
+    strays: tuple[IssueId, ...] = ()
+    """The issues that have lines there without their delivered work: an unreported commit, or a leftover repair."""
 
 
 @dataclass(frozen=True, slots=True)

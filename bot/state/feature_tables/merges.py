@@ -69,6 +69,7 @@ class MergeCause(StrEnum):
     GITHUB_REFUSED = "github-refused"
     DEPENDENT_PENDING = "dependent-pending"
     DEPENDENT_STOPPED = "dependent-stopped"
+    DEPENDENT_DROPPED = "dependent-dropped"
     DEPENDENT_BROKEN = "dependent-broken"
     BRANCH_PENDING = "branch-pending"
     BRANCH_RED = "branch-red"

@@ -21,6 +21,7 @@ from bot.state.feature_tables.claims import (
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
+    find_joined_pull,
     list_pull_members,
     may_need_unmerged_work,
 )
@@ -239,6 +240,23 @@ def list_requests_of_other_issues(pull: IssueId, issue: IssueId, state: State) -
     return [
         request for request in list_open_repair_requests(pull, state) if request.issue in others
     ]
+
+
+def is_repair_for_whole_pull(issue: IssueId, state: State) -> bool:
+    """Return whether a repair in the run of ``issue`` has a cause that may lie in another issue's code.
+
+    A conflict does not count, since a drop merges the base anew, and so meets it again.
+    """
+    pull = find_joined_pull(issue, state)
+    if pull is None or list_pull_members(pull, state).keys() <= {issue}:
+        return False
+    of_one_issue = {
+        request.key for request in list_open_repair_requests(pull, state) if request.issue
+    }
+    return any(
+        cause.key not in of_one_issue and cause.flaw is not RepairReason.CONFLICTS
+        for cause in list_repair_causes(pull, state)
+    )
 
 
 def _list_repairable_issues(pull: IssueId, state: State) -> list[IssueId]:

@@ -12,7 +12,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.vocabulary import Permission
 from bot.work.endings import is_dropped
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
-from tests.features.merging.merging_harness import start_waiting
+from tests.features.merging.merging_harness import list_notes, start_waiting
 from tests.replica.harness import parse_issue_name
 
 
@@ -90,3 +90,50 @@ def test_pull_request_is_left_out_while_github_fails_to_close_its_dropped_issue(
     desk.ask(DropIssue(desk.issues[0], confirm=True))
 
     assert desk.list_shown(FIRST) == ()
+
+
+def test_issue_closed_as_a_duplicate_keeps_its_pull_request_out_until_it_is_reopened():
+    desk = MergeHarness(polls=True)
+    desk.do(acts.CloseIssue, desk.issues[0], reason="duplicate")
+    assert desk.list_shown(FIRST) == ()
+    desk.settle()
+    desk.do(acts.ReopenIssue, desk.issues[0])
+    assert len(desk.list_shown(FIRST)) == 1
+
+
+def test_pull_request_that_implements_a_dropped_issue_is_closed_and_an_inferred_one_is_warned_of():
+    desk = MergeHarness()
+    issue = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
+    ref = parse_issue_name(issue)
+    desk.act(acts.OpenPull("anna", ref.repo, "Work", f"Implements #{ref.number}", 950, {"b": "1"}))
+    desk.act(acts.OpenPull("anna", ref.repo, f"More (#{ref.number})", "", 951, {"c": "1"}))
+    desk.settle()
+    assert desk.ask(ListMerge("WAZAA#951")).warnings == ()
+    desk.do(acts.CloseIssue, issue, completed=False)
+    assert desk.list_shown("WAZAA#950") == ()
+
+    desk.ask(DropIssue(issue, confirm=True))
+    desk.settle()
+
+    assert not desk.is_open("WAZAA#950")
+    assert "was dropped" in desk.ask(ListMerge("WAZAA#951")).warnings[0].note
+
+
+def test_library_is_held_while_its_dependent_is_left_out_for_dropped_work():
+    desk = MergeHarness()
+    other = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
+    desk.rewrite("anna", THIRD, f"{desk.text(THIRD)}\nCloses gerivdb/{other}")
+    desk.do(acts.CloseIssue, other, completed=False)
+    desk.settle()
+    desk.merge()
+    assert desk.list_merged() == []
+    assert "still has dropped work" in list_notes(desk)[FIRST]
+
+
+def test_merge_reads_no_issue_of_a_pull_request_singly():
+    desk = MergeHarness()
+    issue = parse_issue_name(desk.issues[0])
+    failure = Rule(Status(502), "GET", f"{issue.repo}/issues/{issue.number}$", times=1_000)
+    desk.world.faults = FaultPlan(rules=(failure,))
+    desk.merge(FIRST)
+    assert desk.list_merged() == [FIRST]

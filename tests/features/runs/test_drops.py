@@ -95,3 +95,19 @@ def test_reopening_before_the_next_poll_takes_the_drop_back(milliseconds):
     harness.does(acts.ReopenIssue, "anna", harness.issue)
 
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 1
+
+
+def test_report_of_an_empty_branch_closes_the_pull_request_only_with_its_last_issue():
+    harness = JointHarness()
+    second = harness.add(API)
+    for _ in range(2):
+        harness.settle()
+        pull = harness.join(harness.job())
+    for issue in (harness.issue, second):
+        assert harness.is_open(pull)
+        harness.ask(DropIssue(issue, confirm=True))
+        harness.settle()
+        [job] = harness.ask(ListChores()).reverts
+        assert harness.ask(ReportRevert(job.profile, issue, "a" * 40, "empty"))
+        harness.settle()
+    assert not harness.is_open(pull)

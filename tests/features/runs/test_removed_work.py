@@ -10,6 +10,7 @@ from bot.features.merging.removed_work import judge_removed_work
 from bot.features.runs import arguments as runs
 from bot.features.runs.turns.texts import render_turn
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.model.commits import found
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
@@ -356,3 +357,41 @@ def test_only_messages_count_if_github_does_not_list_all_files():
     assert morning.list_removed() == []
     morning.revert()
     assert morning.list_removed() == [morning.index]
+
+
+def test_reworded_revert_of_a_dropped_issue_lets_the_rest_merge_without_another_comparison():
+    morning = Morning(polls=True)
+    morning.does(acts.CloseIssue, "anna", morning.index, False)
+    morning.push({"db": TABLE}, "We need no index")
+    assert morning.ask(ListMerge(morning.plan)).pulls
+    morning.settle()
+    morning.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/compare/", times=1_000),))
+    assert morning.ask(ListMerge(morning.plan)).pulls
+
+
+def test_repair_that_is_left_of_a_dropped_issue_keeps_the_pull_request_out():
+    morning = Morning()
+    morning.push({"more": "sorted\n"}, f"Repair: {morning.index_message}")
+    morning.revert()
+    morning.does(acts.CloseIssue, "anna", morning.index, False)
+    assert morning.list_removed() == [morning.index]
+    assert not morning.ask(ListMerge(morning.plan)).pulls
+
+
+def test_issue_is_not_reopened_where_ecos_is_no_longer_adopted():
+    morning = Morning(policy=replace(MERGE_ENABLED_POLICY, adopted=()))
+    morning.says("gerivdb", "WAZAA#29", "/ecos adopt")
+    morning.revert()
+    morning.says("gerivdb", "WAZAA#29", "/ecos adopt --stop")
+    morning.does(acts.MergePull, "anna", PULL)
+    assert morning.list_removed() == [morning.index]
+    assert not morning.is_open(morning.index)
+
+
+def test_merge_into_a_side_branch_closes_no_issue():
+    morning = Morning()
+    morning.act(acts.OpenPull("anna", WAZAA, "Side", "", 300, {"side": "1"}, head="side"))
+    morning.act(acts.EditIssue("anna", WAZAA, 200, body="Nothing to close.", base="side"))
+    morning.does(acts.MergePull, "anna", PULL)
+    assert morning.list_removed() == []
+    assert morning.is_open(morning.issue)

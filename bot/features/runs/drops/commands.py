@@ -73,7 +73,7 @@ async def _gather_effects(asked: GatherRequest, asking: GatherSources) -> Gather
         return (), ()
     state = asked.state
     where = written.source.repository
-    issue = where and predict_command_item(command.target, written.item.id, where, state)
+    issue = predict_command_item(command.target, written.item.id, where, state) if where else None
     if issue is None or not await is_new_comment_by_person(written, asked, asking):
         return (), ()
 

@@ -1,7 +1,8 @@
 """Finds what dropping an issue would do. It asks GitHub, since the state may lag. Its coroutines raise Outage."""
 
 from bot.features.merging.dependencies import list_issues_of_pull
-from bot.features.merging.dropped_work import fetch_issue, fetch_issues_with_work
+from bot.features.merging.dropped_work import fetch_issues_with_work, list_stated_issues
+from bot.features.merging.issue_states import fetch_issue
 from bot.features.merging.remote_repository import fetch_pull
 from bot.features.runs.drops.facts import DropEffects, DropRefusal
 from bot.features.runs.joint_rules import find_open_pull
@@ -52,6 +53,9 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     joint_pulls = _list_joint_pulls(issue, state)
     run = AGENT_RUNS.of(state).get(issue)
     own_pulls = {*find_closing_items(issue, state), *filter(None, [run and run.pull])}
+    work = build_work_for_readers(state, issue.repo)
+    implementing = work.get_neighbours(issue).implemented_by
+    own_pulls.update(pull for pull in implementing if issue in list_stated_issues(pull, state))
     if removed := REMOVED_WORK.of(state).get(issue):
         own_pulls.add(removed.pull)
     for pull in sorted(own_pulls | joint_pulls):
@@ -62,9 +66,9 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
             if shown.merged_at and pull in own_pulls and not is_work_removed(issue, pull, state):
                 merged_pull = pull
         elif pull in joint_pulls:
-            if await _needs_revert_job(issue, pull, state, send):
+            if await _needs_revert_job(issue, pull, shown.head_commit, state, send):
                 effects = replace(effects, pull=pull)
-        elif pull.repo == issue.repo and list_issues_of_pull(pull, state) <= {issue}:
+        elif pull.repo == issue.repo and _has_no_other_work(pull, issue, work):
             effects = replace(effects, pulls_to_close=(*effects.pulls_to_close, pull))
         else:
             return DropEffects(issue, DropRefusal.MIXED_PULL, pull)
@@ -73,14 +77,22 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     return effects
 
 
-async def _needs_revert_job(issue: IssueId, pull: IssueId, state: State, send: Send) -> bool:
+def _has_no_other_work(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
+    """Return whether ``pull`` is only for ``issue``. To implement a plan of that issue is no other work."""
+    plans = set(work.find_ancestors(issue)) - list_issues_of_pull(pull, work.state)
+    return list_stated_issues(pull, work.state) <= {issue, *plans}
+
+
+async def _needs_revert_job(
+    issue: IssueId, pull: IssueId, head: str, state: State, send: Send
+) -> bool:
     """Return whether the joint ``pull`` has the work of ``issue`` or its section, or may be about to get them."""
     drop = DROPS.of(state).get(issue)
     if drop is None and (issue in PENDING_PUSHES.of(state) or is_work_removed(issue, pull, state)):
         return True
-    if issue in list_pending_drops(pull, state):
+    if issue in list_pending_drops(pull, state) or issue in list_stated_issues(pull, state):
         return True
-    return issue in await fetch_issues_with_work(pull, state, send)
+    return issue in await fetch_issues_with_work(pull, head, state, send)
 
 
 def _list_joint_pulls(issue: IssueId, state: State) -> set[IssueId]:

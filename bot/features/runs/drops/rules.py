@@ -116,7 +116,9 @@ def _decide_revert(call: RevertCalled, situation: Situation) -> Iterator[Fact]:
     if drop is None or drop.pull is None or not is_drop_pending(drop, state):
         return
     pull = drop.pull
-    pulls_to_close = (*drop.pulls_to_close, pull) if call.is_empty else drop.pulls_to_close
+    # A runner's word alone must not close a pull request with the work of others.
+    is_empty = call.is_empty and list_pull_members(pull, state).keys() <= {issue}
+    pulls_to_close = (*drop.pulls_to_close, pull) if is_empty else drop.pulls_to_close
     yield DropChanged(
         issue, replace(drop, stage=call.stage, head=call.head, pulls_to_close=pulls_to_close)
     )
@@ -129,7 +131,7 @@ def _decide_revert(call: RevertCalled, situation: Situation) -> Iterator[Fact]:
         yield CommitTested(pull, call.result)
     if not call.needs_repair:
         yield _withdraw_retest_request(pull, state)
-    if call.is_empty:
+    if is_empty:
         yield from _bypass_empty_pull(issue, pull, drop, state)
 
 

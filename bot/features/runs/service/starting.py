@@ -68,6 +68,7 @@ from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_p
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -663,6 +664,7 @@ def _add_attempt_to_job(
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         dropped=_name_dropped_bases(caller, booking.item),
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
+        repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,
