@@ -93,4 +93,6 @@ def build_agent_script(tasks, *, has_pin):
     lines.append("esac")
     lines.append("""for wish in $(grep -o 'wishes/[0-9]*'); do write "$wish" "$wish"; done""")
     lines.append('mend ""')
+    # A conflict without markers stays until its file is staged.
+    lines.append("git diff --name-only --diff-filter=U | xargs git add --")
     return "\n".join(lines)
