@@ -4,8 +4,10 @@ from bot.errors import Outage
 from bot.features.merging.facts import RESULT_RETENTION
 from bot.features.merging.landing_facts import LandingInspected
 from bot.features.merging.landing_inspection import inspect_landing
+from bot.features.merging.reading_ahead import read_ahead_for_landing
 from bot.features.merging.worker import MAX_POLL_INTERVAL_MS, MIN_POLL_INTERVAL_MS
 from bot.frozen import dataclass
+from bot.github.read_round import ReadRound
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -84,8 +86,10 @@ class LandingWatcher(FeatureWorker):
         planned = self._next_looks.get(pull)
         if planned and planned.news == news and context.now < planned.at:
             return planned
+        reads = ReadRound(context.send, context.scheduler.run_concurrently)
+        await read_ahead_for_landing(pull, landing, state, reads)
         try:
-            findings = await inspect_landing(pull, landing, state, context.send, context.now)
+            findings = await inspect_landing(pull, landing, state, reads, context.now)
         except Outage as outage:
             context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
         else:

@@ -113,7 +113,10 @@ def _is_command_of_person(text: _Text, state: State) -> bool:
 async def _fetch_comments(
     pull: IssueId, threads: set[IssueId], since: int, remote: RemoteRepository, *, state: State
 ) -> list[_Text]:
-    """Fetch the comments in ``threads`` and on the lines of ``pull``, from the time ``since`` on."""
+    """Fetch the comments in ``threads`` and on the lines of ``pull``, from the time ``since`` on, and a few earlier."""
+    since -= (
+        since % MAX_WAIT_FOR_COMMAND
+    )  # An unchanged address gets a 304, which costs no rate limit.
     query = (("since", f"{datetime.fromtimestamp(since // 1_000, UTC):%Y-%m-%dT%H:%M:%SZ}"),)
     on_lines = ListEndpoint(
         "comments", f"pulls/{pull.number}/comments", ChangedComment, query, size=100

@@ -48,8 +48,10 @@ from bot.features.merging.whole_plan import (
     judge_related_pulls,
     judge_stopped_dependents,
 )
+from bot.frozen import replace
 from bot.github.objects import to_instant
 from bot.github.pulls import Send
+from bot.github.read_round import bypass_round
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import (
@@ -196,8 +198,12 @@ async def _judge_in_advance(
         is_objected = (
             remote_pull.mergeable_state in ("unstable", "blocked") and not checks.results.open_gates
         )
-        if is_objected and (hold := judge_merge_state(candidate, remote_pull, checks)):
-            return hold
+        if is_objected:  # That may be from before a check passed.
+            newer = await fetch_pull(
+                candidate.pinned.pull, candidate.audience.state, bypass_round(remote.send)
+            )
+            if hold := judge_merge_state(candidate, newer or remote_pull, checks):
+                return hold
     return await judge_unread_words(candidate, remote)
 
 
@@ -206,6 +212,7 @@ async def _take_last_look(
 ) -> Verdict:
     """Read the pull request, its siblings and its base once more, since GitHub's call pins only the head."""
     pinned = candidate.pinned
+    remote = replace(remote, send=bypass_round(remote.send))
     remote_pull = await remote.fetch_pull(pinned.pull.number)
     if remote_pull is None:
         return Hold(MergeStage.CLOSED)

@@ -11,6 +11,7 @@ from bot.features.merging.candidate import (
     UpdateBranch,
     Verdict,
 )
+from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD
 from bot.features.merging.facts import (
     REQUEST_LIFETIME,
     MergeReportDue,
@@ -18,9 +19,11 @@ from bot.features.merging.facts import (
     MergeWaitChanged,
 )
 from bot.features.merging.late_updates import LateUpdateFinder
+from bot.features.merging.reading_ahead import read_ahead_for_verdicts
 from bot.features.merging.verdict import judge_candidate
 from bot.features.merging.write import is_merge_under_way, list_pending_merges
 from bot.frozen import replace
+from bot.github.read_round import ReadRound
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -28,7 +31,7 @@ from bot.record.payload import Received
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeRequest, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -39,6 +42,7 @@ MIN_POLL_INTERVAL_MS = 2_000
 """The time between two polls right after a request has changed."""
 MAX_POLL_INTERVAL_MS = 120_000
 """The longest time between two polls. The interval grows by half while no request changes."""
+_WAITS_FOR_OTHERS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING)
 
 
 class MergeWatcher(FeatureWorker):
@@ -56,6 +60,7 @@ class MergeWatcher(FeatureWorker):
         late_updates = LateUpdateFinder()
         pause = MIN_POLL_INTERVAL_MS
         while True:
+            looked_at = context.now
             requests = MERGE_REQUESTS.of(context.state)
             tests = PULL_TESTS.of(context.state)
             unfinished = sorted(item for item in requests if not requests[item].is_reported)
@@ -65,12 +70,25 @@ class MergeWatcher(FeatureWorker):
                 except Outage as outage:
                     _warn_of_outage(outage, context)
             is_idle = await _log_late_updates(late_updates, context) and not unfinished
-            await changed.wait(None if is_idle else Instant(context.now + pause))
+            wake_at = min(
+                [Instant(context.now + pause), *_list_ends_of_grace(context.state, looked_at)]
+            )
+            await changed.wait(None if is_idle else wake_at)
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
             has_changed |= PULL_TESTS.of(context.state) is not tests
             pause = (
                 MIN_POLL_INTERVAL_MS if has_changed else min(pause * 3 // 2, MAX_POLL_INTERVAL_MS)
             )
+
+
+def _list_ends_of_grace(state: State, after: Instant) -> list[Instant]:
+    """List when the checks of each request will have had their time to appear, if that is later than ``after``."""
+    ends = (
+        Instant(max(pinned.ready_at for pinned in request.pulls) + CHECKS_GRACE_PERIOD)
+        for request in MERGE_REQUESTS.of(state).values()
+        if request.waiting_pulls
+    )
+    return [end for end in ends if end > after]
 
 
 def _warn_of_outage(outage: Outage, context: WorkerContext) -> None:
@@ -97,7 +115,10 @@ async def _advance_request(item: IssueId, context: WorkerContext) -> None:
     if not request.waiting_pulls:
         if not has_unread_landing(item, state):
             await _log_step(MergeReportDue(item), context)
-    elif not _is_other_merge_under_way(request, state):
+        return
+    # The first look at a new default branch takes a moment, and would outdate this round.
+    is_landing = has_unread_landing(item, state, since=Instant(context.now - MIN_POLL_INTERVAL_MS))
+    if not (is_landing or _is_other_merge_under_way(request, state)):
         await _judge_waiting_pulls(item, request, context)
 
 
@@ -131,10 +152,16 @@ async def _judge_waiting_pulls(
     if not (is_over or _has_caught_up(item, request, context)):
         return
     audience = Audience(state, context.words, context.pages, None, context.now)
-    for pinned in request.waiting_pulls:
-        candidate = MergeCandidate(request, pinned, audience, context.now)
+    candidates = [
+        MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls
+    ]
+    reads = ReadRound(context.send, context.scheduler.run_concurrently)
+    await read_ahead_for_verdicts(_select_next_to_merge(candidates), reads)
+    # Drafts come first, since their checks may start only when they are ready.
+    for candidate in sorted(candidates, key=lambda candidate: bool(candidate.pinned.ready_at)):
+        pinned = candidate.pinned
         try:
-            verdict = await judge_candidate(candidate, context.send)
+            verdict = await judge_candidate(candidate, reads)
         except Outage as outage:  # It may concern only this pull request.
             _warn_of_outage(outage, context)
             continue
@@ -146,6 +173,19 @@ async def _judge_waiting_pulls(
             return
         if verdict.note != pinned.note:
             await _log_step(MergeWaitChanged(item, request.at, pinned.pull, verdict.note), context)
+
+
+def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandidate]:
+    """Return the first candidate that nothing is known to hold, and its dependents. They get the most reads."""
+    unheld = [
+        candidate
+        for candidate in candidates
+        if 0 < candidate.pinned.ready_at <= candidate.now - CHECKS_GRACE_PERIOD
+        if candidate.pinned.note is None or candidate.pinned.note.cause in _WAITS_FOR_OTHERS
+    ]
+    return unheld[:1] + [
+        other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents
+    ]
 
 
 def _add_verdict(step: MergeStepDue, verdict: Verdict, now: Instant) -> MergeStepDue:

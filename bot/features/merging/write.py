@@ -21,6 +21,7 @@ from bot.features.merging.candidate import (
 )
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.landing_facts import store_landing
+from bot.features.merging.reading_ahead import read_ahead_for_verdicts
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.features.merging.sending import (
     NOTHING_SENT,
@@ -33,6 +34,7 @@ from bot.features.merging.sending import (
 from bot.features.merging.verdict import judge_candidate_again
 from bot.frozen import replace
 from bot.github.port import Call, Outcome
+from bot.github.read_round import ReadRound
 from bot.github.reader import build_repository_path
 from bot.github.writes.classify import (
     MIN_RETRY_DELAY,
@@ -120,11 +122,15 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         response_times.append(response.at)
         return response.outcome
 
-    try:
-        send_step = await _prepare_step(
-            action, candidate, RemoteRepository(send_and_record_time, task.installation, task.repo)
+    reads = ReadRound(send_and_record_time, task.run_concurrently)
+    remote = RemoteRepository(reads, task.installation, task.repo)
+    if not (action.is_draft or action.is_behind):
+        await read_ahead_for_verdicts(
+            [candidate], reads, [partial(_prepare_step, action, candidate, remote)]
         )
-        verdict = await judge_candidate_again(candidate, send_and_record_time)
+    try:
+        send_step = await _prepare_step(action, candidate, remote)
+        verdict = await judge_candidate_again(candidate, reads)
     except Outage as outage:
         retry_at = Instant(
             response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from bot.errors import BrokenInvariant
 from bot.github.port import Call, Outcome
+from bot.github.read_round import RunConcurrently, run_in_turn
 from bot.record.action import Action, ActionId
 from bot.record.detail import Details
 from bot.vocabulary import (
@@ -126,6 +127,7 @@ class WriteTask:
     timeouts: WriteTimeouts = WriteTimeouts()
     send: SendCall = field(default=_refuse_to_send, compare=False)
     """Sends one call, without retries. Before the first write, it records in the log that the action begins."""
+    run_concurrently: RunConcurrently = field(default=run_in_turn, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

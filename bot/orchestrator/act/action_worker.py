@@ -280,7 +280,7 @@ class ActionWorker:
             background=background,
             lost=self._on_repository_lost,
         )
-        task = replace(task, send=run.send)
+        task = replace(task, send=run.send, run_concurrently=context.scheduler.run_concurrently)
         outcome: ActionOutcome
         awake_since = context.active_since
         try:

@@ -90,11 +90,12 @@ def is_held_by_library_branch(pull: IssueId, state: State) -> bool:
     )
 
 
-def has_unread_landing(item: IssueId, state: State) -> bool:
-    """Return whether ecos has yet to read where a merge of the request for ``item`` has landed."""
+def has_unread_landing(item: IssueId, state: State, since: Instant = Instant(0)) -> bool:
+    """Return whether ecos has yet to read where a merge of the request for ``item`` has landed after ``since``."""
     request = MERGE_REQUESTS.of(state).get(item)
     return request is not None and any(
-        pinned.pull in LANDINGS.of(state)
+        (landing := LANDINGS.of(state).get(pinned.pull))
+        and landing.at > since
         and get_branch_health(pinned.pull, state) is BranchHealth.UNREAD
         for pinned in request.pulls
     )

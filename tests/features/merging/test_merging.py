@@ -299,3 +299,14 @@ def test_failed_job_that_is_only_named_like_ecos_keeps_its_workflow_failed(name)
     ]
 
     assert ci.conclude_without_own_jobs(jobs) is None
+
+
+def test_plan_with_nothing_to_wait_for_merges_in_few_round_trips():
+    """Time is simulated here, and a call to GitHub takes 0.2 s on average."""
+    desk = MergeHarness()
+    desk.end_checks()
+    desk.settle()
+    asked_at = desk.now
+    desk.merge()
+    assert desk.list_merged() == list(PULLS)
+    assert desk.list_merges()[-1].at - asked_at < 20_000

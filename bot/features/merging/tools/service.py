@@ -28,6 +28,7 @@ from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
+from bot.features.merging.reading_ahead import read_ahead_for_listing
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.tested_texts import announce_test, announce_update
@@ -40,6 +41,7 @@ from bot.features.merging.texts import (
 )
 from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
+from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
@@ -82,7 +84,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     audience = _make_audience(caller)
     listing = MergeListing({}, ())
     if not arguments.only_request:
-        listing = await fetch_merge_listing(item, audience, caller.ports.github.send)
+        listing = await _fetch_listing(item, audience, caller.ports.github.send)
     command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
     waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
     _refuse_stray_waivers(waived, listing, audience)
@@ -215,7 +217,7 @@ async def request_merge(
         raise UserMistake(MERGING_OFF_MESSAGE)
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
-    listing = await fetch_merge_listing(item, audience, send)
+    listing = await _fetch_listing(item, audience, send)
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
@@ -264,6 +266,12 @@ def _refuse_stray_waivers(
             f"--despite-checks-of names {get_issue_ref(state, stray[0])}, "
             f"which is not among the pull requests to merge: {listed or 'there are none'}"
         )
+
+
+async def _fetch_listing(item: IssueId, audience: Audience, send: Send) -> MergeListing:
+    reads = ReadRound(send, lambda coroutines: asyncio.gather(*coroutines))
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
+    return await fetch_merge_listing(item, audience, reads)
 
 
 def _make_audience(caller: Caller) -> Audience:
