@@ -136,7 +136,13 @@ def merge_command(
         environment,
         REQUEST_OPERATION,
         RequestMerge(
-            item, shown, despite_checks, releases=named, offers=offers, despite_checks_of=waived
+            item,
+            shown,
+            despite_checks,
+            releases=named,
+            offers=offers,
+            despite_checks_of=waived,
+            listed_at=merge_list.listed_at,
         ),
     )
     print_safe_text(

@@ -82,6 +82,8 @@ class MergeList:
     """What is unfinished, although it does not stop the merge."""
     is_merged: bool = False
     """Whether all the work is merged already."""
+    listed_at: int = 0
+    """The bot's time when it began this list, in milliseconds."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +99,8 @@ class RequestMerge:
     """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
     """The pull requests to merge despite their checks, if that is not to hold for all."""
+    listed_at: int = 0
+    """The time of the list that the person was shown. Changes that were asked for since then stop the merge."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -38,7 +38,7 @@ def judge_known_requests(candidate: MergeCandidate) -> Hold | None:
     is_overruled = any(
         request.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
         and not request.by_agent
-        and request.at > candidate.request.at
+        and request.at > candidate.request.informed_at
         and request.written >= _get_second_of_request(candidate)
         for request in requests
     )
@@ -73,8 +73,8 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
 
 
 def _get_second_of_request(candidate: MergeCandidate) -> Instant:
-    """Return the time of the request as GitHub would state it, which knows only whole seconds."""
-    return Instant(candidate.request.at // 1_000 * 1_000)
+    """Return the time of the request, or of its list, as GitHub would state it, which knows only whole seconds."""
+    return Instant(candidate.request.informed_at // 1_000 * 1_000)
 
 
 async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteRepository) -> list[_Text]:

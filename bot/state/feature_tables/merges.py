@@ -182,6 +182,13 @@ class MergeRequest:
     is_reported: bool = False
     entry: Index = Index(0)
     """The index of the log entry that stored the request."""
+    listed_at: Instant = Instant(0)
+    """When the list was made that the requester confirmed. A comment has none."""
+
+    @property
+    def informed_at(self) -> Instant:
+        """The time up to which the requester could know of requests for changes, and so overrules them."""
+        return self.listed_at or self.at
 
     @property
     def waiting_pulls(self) -> tuple[PinnedPull, ...]:

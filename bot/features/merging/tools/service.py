@@ -58,7 +58,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, IssueRef, Language
+from bot.vocabulary import Instant, IssueId, IssueRef, Language
 
 MAX_PULLS_JUDGED_AT_ONCE = 4
 STANDS_BACK_MESSAGE = (
@@ -197,6 +197,7 @@ def describe_merge(
         or has_unread_landing(item, state),
         warnings=tuple(warnings),
         is_merged=listing.is_merged,
+        listed_at=audience.now or 0,
     )
 
 
@@ -234,7 +235,10 @@ async def request_merge(
         raise UserMistake(NO_RIGHT_MESSAGE)
     _refuse_stray_waivers(waived, listing, audience)
     pulls = waive_checks(pulls, waived)
-    request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks)
+    listed_at = Instant(max(0, min(arguments.listed_at, requested_at)))
+    request = MergeRequest(
+        requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at
+    )
     await calls.submit_and_await_decision(MergeCalled(item, request))
 
 
