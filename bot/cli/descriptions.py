@@ -64,7 +64,7 @@ DESCRIPTIONS = {
         The work is kept. No agent starts there again until you run `ecos release ITEM`.
     """,
     "repair": """
-        Send ITEM, a pull request that an agent opened, back to an agent.
+        Send ITEM, a pull request that an agent opened or one of its issues, back to an agent.
 
         Say in your own WORDS what the agent should change.
     """,

@@ -9,6 +9,7 @@ from bot.record.link import Origin
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, ItemKind, Relation
 from bot.work.graph import find_reachable
+from bot.work.landings import has_harmful_landing
 from bot.work.reasons import Status
 from bot.work.status import WorkModel
 
@@ -257,9 +258,14 @@ def list_entries_keeping_plan_open(plan: IssueId, work: WorkModel) -> list[PlanE
 
 
 def can_be_closed(plan: IssueId, work: WorkModel) -> bool:
-    """Return whether all work of the open ``plan`` is done, and no criterion, goal or unresolved entry is left."""
-    return is_plan_open_with_all_work_done(plan, work) and not list_entries_keeping_plan_open(
-        plan, work
+    """Return whether all work of the open ``plan`` is done, and no criterion, goal or unresolved entry is left.
+
+    A plan also stays open while a default branch is harmed by its merge.
+    """
+    return (
+        is_plan_open_with_all_work_done(plan, work)
+        and not has_harmful_landing(plan, work)
+        and not list_entries_keeping_plan_open(plan, work)
     )
 
 

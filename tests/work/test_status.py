@@ -43,6 +43,7 @@ def test_dependency_closed_as_not_planned_blocks_until_unlinked_and_appears_in_b
     assert standing(harness, FLUENCE) == "dropped; not planned"
     assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, which was dropped"
     assert "which was dropped. Is it still wanted?" in brief(harness)
+    assert f"ecos unlink '{CHORE}' depends-on '{FLUENCE}'" in brief(harness)
     assert harness.labels(CHORE) == ["blocked"]
     harness.says("anna", CHORE, f"/ecos unlink {FLUENCE}")
     assert standing(harness, CHORE) == "ready"

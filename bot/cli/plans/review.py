@@ -36,6 +36,8 @@ def add_current_checks(review: Json, environment: Mapping[str, str]) -> None:
 
 def show_review(review: Json) -> None:
     """Print the review of a plan that ``describe_review`` built: each pull request, and the work that is missing."""
+    for harm in review["harmed_branches"]:
+        print_safe_text(f"\n{harm}")
     for pull in review["pull_requests"]:
         print_safe_text("\n".join(("", *_describe_pull(pull))))
     if review["decisions"]:
@@ -95,6 +97,13 @@ def _describe_pull(pull: Json) -> Iterator[str]:
         moved = ", ".join(f"{pin['package']} to {pin['to']}" for pin in pin_commit["moved"])
         caveat = " (not tested: the base fails too)" if pin_commit["only_in_workspace"] else ""
         yield f"  Commit {pin_commit['commit'][:SHORT_SHA_LENGTH]} moves {moved}{caveat}"
+    head_tested = pull["head_tested"]
+    shown = (row["tested"] for issue in pull["issues"] for row in issue["deliveries"])
+    if head_tested and any(
+        tested and tested["siblings"] != head_tested["siblings"] for tested in shown
+    ):
+        yield f"  The head {pull['head'][:SHORT_SHA_LENGTH]} has passed the tests since."
+        yield from _describe_test_conditions(head_tested)
 
 
 def _describe_merge(merge: Json, name: str) -> str:
@@ -122,6 +131,8 @@ def _describe_delivery(delivery: Json) -> Iterator[str]:
     """Yield the lines about one commit that an agent delivered: its hash, the agent's summary and the passed tests."""
     kind = "Repair" if delivery["repair"] else "Commit"
     warning = " (the agent broke off)" if delivery["broke_off"] else ""
+    if delivery["redone"]:
+        warning += " (the issue was done again later)"
     yield f"    {kind} {delivery['commit'][:SHORT_SHA_LENGTH]}{warning}"
     if delivery["agent_summary"]:
         yield "      The agent says:"

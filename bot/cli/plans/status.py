@@ -30,6 +30,7 @@ from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
+from bot.features.merging.harms import describe_harmful_landings
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
@@ -284,6 +285,8 @@ def _show_item(ledger: LedgerView, item: IssueId, show_all: bool) -> None:
     )
     if is_plan:
         show_roll_up(_build_plan_report(ledger).build_roll_up(item), whole=show_all)
+        for harm in describe_harmful_landings(item, audience, audience.language):
+            print_safe_text(f"\n{harm}")
         if not show_all:
             return
         print_safe_text("")

@@ -4,10 +4,11 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 
 from bot.features.awareness.ranking import TEXTS
+from bot.features.merging.harms import is_visible, list_visible_landings
 from bot.features.merging.texts import describe_stage
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing
+from bot.state.feature_tables.landings import LANDINGS, Landing
 from bot.state.feature_tables.merges import (
     find_merge_request,
     list_pulls_awaiting_merge,
@@ -26,35 +27,13 @@ class HalfMerge:
     since: Instant
 
 
-def find_harmful_landings(
-    audience: Audience, within: Collection[IssueId] | None
-) -> Iterator[tuple[IssueId, Landing]]:
-    """Yield the merged pull requests after which a default branch is red or untested, or was overtaken."""
-    for pull, landing in _list_visible_landings(audience):
-        health = landing.findings.health
-        is_in_doubt = landing.was_overtaken and health is not BranchHealth.FINE
-        if not (health is BranchHealth.RED or is_in_doubt):
-            continue
-        if within is None or pull in within or _is_part_of(pull, landing, within, audience):
-            yield pull, landing
-
-
-def _is_part_of(
-    pull: IssueId, landing: Landing, plans: Collection[IssueId], audience: Audience
-) -> bool:
-    work = audience.work
-    parts = (pull, *work.get_neighbours(pull).closes)
-    containers = {whole for part in parts for whole in work.find_containing_items(part)}
-    return landing.plan in plans or not containers.isdisjoint(plans)
-
-
 def find_half_merges(audience: Audience, within: Collection[IssueId] | None) -> Iterator[HalfMerge]:
     """Yield the plans that are half merged. A pull request that a request still waits to merge needs nobody."""
     state = audience.state
     landings_by_plan = defaultdict[IssueId, dict[IssueId, Landing]](dict)
-    for pull, landing in _list_visible_landings(audience):
+    for pull, landing in list_visible_landings(audience):
         plan = landing.plan
-        if plan and _is_visible(plan, audience) and (within is None or plan in within):
+        if plan and is_visible(plan, audience) and (within is None or plan in within):
             landings_by_plan[plan][pull] = landing
     going_on = list_pulls_awaiting_merge(state).union(LANDINGS.of(state))
     for plan, landings in landings_by_plan.items():
@@ -62,7 +41,7 @@ def find_half_merges(audience: Audience, within: Collection[IssueId] | None) -> 
         stopped = tuple(
             pull
             for pull in others
-            if _is_visible(pull, audience) and audience.is_open(pull) and pull not in going_on
+            if is_visible(pull, audience) and audience.is_open(pull) and pull not in going_on
         )
         if stopped:
             since = min(landing.at for landing in landings.values())
@@ -90,13 +69,3 @@ def describe_half_merge(half: HalfMerge, audience: Audience, language: Language)
         merged=Markdown(", ").join(merged),
         stopped=Markdown(" ").join(stopped),
     )
-
-
-def _list_visible_landings(audience: Audience) -> list[tuple[IssueId, Landing]]:
-    """List the landings of the pull requests that ``audience`` may see, the oldest first."""
-    rows = sorted(LANDINGS.of(audience.state).items(), key=lambda row: row[1].entry)
-    return [(pull, landing) for pull, landing in rows if _is_visible(pull, audience)]
-
-
-def _is_visible(item: IssueId, audience: Audience) -> bool:
-    return item in audience.state.items and audience.can_see_item(item)

@@ -10,7 +10,6 @@ from bot.features.awareness.merges import (
     HalfMerge,
     describe_half_merge,
     find_half_merges,
-    find_harmful_landings,
 )
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import (
@@ -29,6 +28,8 @@ from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, Aw
 from bot.features.awareness.stalls import group_stalls
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.merging.dropped_work import list_dropped_issues, list_pulls_with_dropped_work
+from bot.features.merging.harms import find_harmful_landings
 from bot.features.merging.pin_texts import describe_pin_stage
 from bot.features.merging.texts import describe_harm, describe_stage
 from bot.features.runs.limits import build_budget
@@ -132,7 +133,18 @@ def collect_needs(
     left_behind = {
         pull for entry in entries if entry.half_merge for pull in entry.half_merge.stopped
     }
-    entries += [_build_signal_entry(signal, work) for signal in need_signals]
+    # Dropped work must first leave its pull request, which has an entry of its own.
+    to_take_out = {
+        issue
+        for pull in list_pulls_with_dropped_work(state)
+        for issue in list_dropped_issues(pull, state)
+        if within is None or pull in within or issue in within
+    }
+    entries += [
+        _build_signal_entry(signal, work)
+        for signal in need_signals
+        if not (signal.rule is AwarenessRuleId.DROPPED and to_take_out.issuperset(signal.evidence))
+    ]
     if within is None:
         if unreachable_repositories := find_unreachable_repos(state.include_unreachable_repos()):
             key = _build_entry_key(Wait.OUT_OF_REACH, *sorted(unreachable_repositories))

@@ -23,6 +23,7 @@ from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Instant, IssueId, Language
+from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
 MAX_BRIEF_LINES = 7
@@ -274,6 +275,9 @@ def render_signal(
     if signal.rule is AwarenessRuleId.CRITICAL_PATH:
         values["master"] = audience.render_item_link(evidence[0])
         evidence = evidence[1:]
+    if signal.rule is AwarenessRuleId.DROPPED:
+        unlinks = list_unlink_commands([signal.item], audience.work, audience.render_short_name)
+        values["unlinks"] = unlinks[:MAX_NAMED_ITEMS]
     if signal.rule is AwarenessRuleId.UNAPPROVED:
         label = audience.state.policy.agent_rules.label
         values["label"] = label if lacks_required_label(signal.item, audience.state) else ""

@@ -84,7 +84,11 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     stopped_lines = []
     for step in order.stopped:
         why = preview.alone.get(step.item)
-        remark = f" · {explain_merging_alone(why, audience.language)}" if why else ""
+        remark = (
+            f" · {explain_merging_alone(step.item, why, audience, audience.language)}"
+            if why
+            else ""
+        )
         stopped_lines.append(f"- {_render_merge_step(step, audience)}{remark}")
     parts = (
         say.plan_head(name=name) if free_lines else "",

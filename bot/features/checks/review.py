@@ -7,6 +7,7 @@ from typing import Any
 
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.merging.check_summary import summarize_stored_checks
+from bot.features.merging.harms import describe_harmful_landings
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import MergePreview, list_pulls_in_cycle, preview_merge
 from bot.features.merging.tested_texts import announce_test
@@ -75,6 +76,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language, live:
         "done": compute_progress(plan, work).done,
         "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
+        "harmed_branches": describe_harmful_landings(plan, audience, language),
         "decisions": _list_decisions(pulls),
         "unchanged": [
             {
@@ -119,7 +121,7 @@ def _explain_omission(
 ) -> str | None:
     """Say why a merge leaves ``pull`` out, unless the list of its dependencies says it all."""
     if why := preview.alone.get(pull):
-        return strip_markdown(explain_merging_alone(why, language))
+        return strip_markdown(explain_merging_alone(pull, why, audience, language))
     if cycle := list_pulls_in_cycle(pull, preview.order, audience):
         return strip_markdown(explain_cycle(cycle, audience, language))
     return None
@@ -143,6 +145,7 @@ def _describe_pull(
         "by": name_pull_maker(pull, state),
         "head": head or None,
         "has_untested_commits": bool(head and delivered) and not is_tested,
+        "head_tested": _describe_test_result(find_commit_result(pull, head, state), audience),
         "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),
         "merge": _describe_merge_request(pull, audience, language),
         "merge_test": strip_markdown(announce_test(preview_merge_test(pull, state), language)),
@@ -240,7 +243,9 @@ def _describe_dependency(dependency: DependencyFinding, audience: Audience) -> J
     return {
         "item": audience.describe_as_json(dependency.item),
         "closed_by": [
-            audience.describe_as_json(pull)["name"] for pull in closers if audience.is_open(pull)
+            audience.describe_as_json(pull)["name"]
+            for pull in closers
+            if audience.is_open(pull) and audience.is_open(dependency.item)
         ],
         "state": describe_dependency_state(dependency, audience) or "unknown",
     }
@@ -256,16 +261,20 @@ def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
 
 
 def _describe_issue(issue: IssueId, pull: IssueId, audience: Audience) -> Json:
-    deliveries = RUNNER_DELIVERIES.of(audience.state).get(issue, ())
+    deliveries = [
+        row for row in RUNNER_DELIVERIES.of(audience.state).get(issue, ()) if row.pull == pull
+    ]
+    last_start = max(
+        (position for position, row in enumerate(deliveries) if not row.is_repair), default=0
+    )
     return {
         "item": audience.describe_as_json(issue),
         "criteria": audience.get_entry_texts(
             issue, compute_progress(issue, audience.work).criteria
         ),
         "deliveries": [
-            _describe_delivery(delivery, audience)
-            for delivery in deliveries
-            if delivery.pull == pull
+            _describe_delivery(delivery, audience) | {"redone": position < last_start}
+            for position, delivery in enumerate(deliveries)
         ],
     }
 

@@ -3,7 +3,11 @@
 from collections.abc import Collection, Iterable, Mapping
 from enum import StrEnum
 
-from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
+from bot.features.merging.dependencies import (
+    list_merge_obstacles,
+    list_visible_dependencies,
+    select_prerequisites,
+)
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.frozen import dataclass, replace
 from bot.orchestrator.say.audience import Audience
@@ -15,6 +19,7 @@ from bot.orchestrator.say.merge_ordering import (
     list_contributing_items,
 )
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, get_branch_health
 from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, Permission
 from bot.work.graph import find_reachable
@@ -27,6 +32,7 @@ class OmissionReason(StrEnum):
     JOINED_LATER = "joined-later"
     WAITS = "waits"
     DROPPED_WORK = "dropped-work"
+    BRANCH_RED = "branch-red"
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,6 +123,8 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
         if is_by_outsider(pull, state)
     }
     for pull in own_pulls:
+        if list_red_prerequisites(pull, audience):
+            refused.setdefault(pull, LeftOut(pull, OmissionReason.BRANCH_RED))
         if list_dropped_issues(pull, state):
             refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK)
     taken = select_pulls(
@@ -130,6 +138,17 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     alone = dict.fromkeys(steps.keys() - own_pulls, "elsewhere")
     alone |= {pull: row.why.value for pull, row in refused.items()}
     return MergePreview(replace(order, free=free, stopped=stopped), alone)
+
+
+def list_red_prerequisites(pull: IssueId, audience: Audience) -> list[IssueId]:
+    """List the visible pull requests that ``pull`` needs, and whose merge has left a default branch red."""
+    state = audience.state
+    red = sorted(
+        merged
+        for merged in LANDINGS.of(state)
+        if get_branch_health(merged, state) is BranchHealth.RED and audience.can_see_item(merged)
+    )
+    return list(select_prerequisites(pull, red, audience)) if red else []
 
 
 def is_by_outsider(pull: IssueId, state: State) -> bool:

@@ -7,9 +7,14 @@ from typing import ClassVar
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
-from bot.features.merging.dropped_work import build_drop_note
+from bot.features.merging.dropped_work import build_drop_note, list_dropped_issues
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle
+from bot.features.merging.selection import (
+    LeftOut,
+    OmissionReason,
+    list_pulls_in_cycle,
+    list_red_prerequisites,
+)
 from bot.features.merging.tested_texts import announce_test, announce_update, explain_untested_merge
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -204,9 +209,16 @@ def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Langu
     return TEXTS[language].omission(why="cycle", names=names, command="")
 
 
-def explain_merging_alone(why: str, language: Language) -> Markdown:
+def explain_merging_alone(
+    pull: IssueId, why: str, audience: Audience, language: Language
+) -> Markdown:
     """Say why a pull request of ``MergePreview.alone`` needs a request of its own."""
-    return TEXTS[language].omission(why=why, names="", command="")
+    dropped = filter(audience.can_see_item, list_dropped_issues(pull, audience.state))
+    name = next(map(audience.render_short_name, dropped), "ISSUE")
+    red = Markdown(", ").join(
+        map(audience.render_item_link, list_red_prerequisites(pull, audience))
+    )
+    return TEXTS[language].omission(why=why, names=red, command=f"ecos drop '{name}'")
 
 
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language) -> str:

@@ -56,6 +56,14 @@ class Landing:
         """Whether somebody pushed to the branch between ecos's last read and its merge."""
         return bool(self.judged_base) and self.findings.landed_on not in ("", self.judged_base)
 
+    @property
+    def is_harmful(self) -> bool:
+        """Whether the branch is red, or was overtaken and has not passed since."""
+        health = self.findings.health
+        return health is BranchHealth.RED or (
+            self.was_overtaken and health is not BranchHealth.FINE
+        )
+
 
 LANDINGS = FeatureTable("landings", IssueId, Landing, whole=True)
 """The landing of each pull request that was merged during a request, or that an open one was built on."""

@@ -9,6 +9,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
 from bot.state.feature_tables.landings import LANDINGS
 from bot.vocabulary import DAY, Language, RepoName
+from bot.work.landings import has_harmful_landing
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.merging.desk import FIRST, PULLS, SECOND, MergeHarness
@@ -88,6 +89,10 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
         shown = Visitor(desk, "anna").html(page)
         assert "Red after a merge" in shown
         assert "Half merged" in shown
+    review = Visitor(desk, "anna").html(locate("review", desk))
+    assert "whose merge turned a default branch red" in review
+    assert commit in review.partition("Merge order")[0]
+    assert has_harmful_landing(desk.id(desk.plan), view(desk).work)
 
     set_main_status(desk, "success")
     desk.settle()

@@ -73,10 +73,12 @@ from bot.state.feature_tables.standing_back import (
 )
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
+from bot.work.endings import is_dropped
 from bot.work.ranking import ItemFilter
 from bot.work.reasons import Status
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
+from bot.work.unlinking import list_unlink_commands
 
 MAX_CLAIMS_PER_AGENT = 20
 """The maximum number of issues that one agent works on at a time, over all its instances.
@@ -265,6 +267,18 @@ class ClaimTools:
         work = caller.build_work_model()
         if outcome["ok"] and find_stopped_plan(call.item, work):
             outcome["message"] += f" {render_plan_stop(call.item, work, caller.format_item_name)}"
+        if outcome["ok"] and is_dropped(call.item, caller.state):
+            name = caller.format_item_name(call.item)
+            outcome["message"] = (
+                f"{name} was dropped, so no agent takes it. Reopen it to have it done."
+            )
+        elif outcome["ok"] and (
+            unlinks := list_unlink_commands([call.item], work, caller.format_item_name)
+        ):
+            commands = ", ".join(f"`{command}`" for command in unlinks)
+            outcome["message"] += (
+                f" It cannot start while it waits for dropped work. Remove the dependency with {commands}."
+            )
         return outcome
 
     async def finish_issue(self, caller: Caller, params: tools.Done) -> Outcome:

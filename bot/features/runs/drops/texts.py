@@ -9,6 +9,8 @@ from bot.record.message import Message
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
+from bot.work.endings import is_dropped
+from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
 
@@ -37,8 +39,12 @@ def describe_effects(effects: DropEffects, audience: Audience, language: Languag
     if names := name_items(effects.built_on_it):
         yield say.built_on_it(issue=issue, names=names)
     if names := name_items(effects.waiting_for_it):
-        yield say.waiting_for_it(issue=issue, names=names)
-    yield say.closes_issue(issue=issue)
+        waiting = filter(audience.can_see_item, effects.waiting_for_it)
+        unlinks = list_unlink_commands(
+            waiting, audience.work, audience.render_short_name, effects.item
+        )
+        yield say.waiting_for_it(issue=issue, names=names, unlinks=unlinks)
+    yield say.closes_issue(issue=issue, is_closed=is_dropped(effects.item, audience.state))
     if pull:
         yield say.reverts(pull=pull)
     if names := name_items(effects.pulls_to_close):

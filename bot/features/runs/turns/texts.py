@@ -11,6 +11,7 @@ from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
+from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
 
@@ -24,6 +25,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
         name=str(audience.render_short_name(_find_item_for_command(turn, audience))),
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
+        unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,
         label=audience.state.policy.agent_rules.label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
