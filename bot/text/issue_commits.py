@@ -67,6 +67,12 @@ def list_commits_in_effect(commits: Sequence[BranchCommit]) -> list[BranchCommit
     return [commit for commit in commits if commit.sha not in undone]
 
 
+def find_cancelling_commits(commits: Sequence[BranchCommit]) -> set[str]:
+    """Find the commits that are reverted, together with their reverts."""
+    targets = _map_reverts_to_targets(commits)
+    return _find_undone(commits, targets) | {sha for sha in targets if targets[sha]}
+
+
 def _find_undone(commits: Sequence[BranchCommit], targets: Mapping[str, Iterable[str]]) -> set[str]:
     """Find the commits that have a revert which is not reverted itself."""
     undone = set[str]()

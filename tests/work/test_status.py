@@ -6,6 +6,7 @@ import pytest
 
 from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.arguments import Claim, Release
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
@@ -33,6 +34,15 @@ def standing(harness: AgentHarness, where: str) -> str:
 def brief(harness: AgentHarness) -> str:
     audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
     return "\n".join(render_signal(signal, audience) for signal in list_signals(audience))
+
+
+def test_release_says_that_the_issue_still_waits_for_dropped_work() -> None:
+    harness = AgentHarness()
+    token = harness.call("ada", Claim(CHORE))["token"]
+    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.does(acts.CloseIssue, "anna", FLUENCE, False)
+
+    assert "`ecos unlink '" in harness.call("ada", Release(CHORE, token))["message"]
 
 
 def test_dependency_closed_as_not_planned_blocks_until_unlinked_and_appears_in_brief() -> None:

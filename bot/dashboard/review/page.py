@@ -20,6 +20,7 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.model import State
 from bot.system.tasks import wait_for
+from bot.text.issue_commits import BranchCommit, find_cancelling_commits
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
 DIFF_TIMEOUT_SECONDS = 15.0
@@ -105,6 +106,10 @@ async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher, state
     is_tested = find_commit_result(pull, branch.head, state) is not None
     _add_branch(row, branch, is_tested=is_tested)
     deliveries = {delivery["commit"]: delivery for delivery in _list_deliveries(row)}
+    # These get no diff. Their messages prove nothing, but the page then opens the whole diff.
+    cancelling = find_cancelling_commits(
+        [BranchCommit(commit.sha, commit.commit.message) for commit in branch.commits]
+    )
     commit_rows = []
     for commit in branch.commits:
         commit_row = deliveries.get(commit.sha)
@@ -112,7 +117,8 @@ async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher, state
             commit_row = {"diff": None}
             row["other_commits"].append(commit_row)
         commit_row.update(describe_commit(commit))
-        commit_rows.append((commit_row, commit))
+        if commit.sha not in cancelling:
+            commit_rows.append((commit_row, commit))
     if any(commit.sha in deliveries for commit in branch.commits):
         first_commits = commit_rows[:MAX_COMMIT_DIFFS_PER_PULL]
         await asyncio.gather(
