@@ -91,7 +91,7 @@ def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
 
     assert len(recordings) == 329
     assert len(ours) == 135
-    assert translated.count(None) == 24, (
+    assert translated.count(None) == 23, (
         "reviews without words of their own, checks that nobody asked for, pushes and runs that change nothing"
     )
     assert Counter(type(t.inbound).__name__ for t in translated if t) == {
@@ -104,7 +104,7 @@ def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
         "InstallationChanged": 10,
         "CheckRerunOrActionRequested": 5,
         "MergeGroupChanged": 2,
-        "CiRunEnded": 8,
+        "CiRunEnded": 9,
         "ReviewDismissed": 1,
     }
 
@@ -238,8 +238,8 @@ def test_webhook_endpoint_returns_202_or_204_for_every_recorded_payload(
             for event, body in ((event, encode_json(example)) for event, example in recordings)
         )
 
-    assert answers == {202: 111, 204: 218}
-    assert len(house.committed) == 111
+    assert answers == {202: 112, 204: 217}
+    assert len(house.committed) == 112
 
 
 @given(st.integers(0, 2**64))

@@ -26,6 +26,7 @@ from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.rollup.pin import PinEnd, PinPlan
 from bot.features.runs.comment.feature import RUN_COMMENT
 from bot.features.runs.drops.closing import CloseDropped
+from bot.features.runs.removals.reopening import ReopenUnfinished
 from bot.features.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.github.port import Call
 from bot.github.writes import marker
@@ -204,6 +205,11 @@ def an_assignment_taken_back(stage: ActionHarness) -> WriteTask:
     action = Assign(stage.item, "anna")
     stage.do(planned(stage, action, "POST", "/assignees", assignees=["anna"]))
     return planned(stage, action, "DELETE", "/assignees", assignees=["anna"])
+
+
+def a_reopening(stage: ActionHarness) -> WriteTask:
+    stage.do(planned(stage, CloseDropped(stage.item, stage.item), "PATCH", "", state="closed"))
+    return planned(stage, ReopenUnfinished(stage.item), "PATCH", "", state="open")
 
 
 def a_discovery(stage: ActionHarness) -> WriteTask:
@@ -489,6 +495,13 @@ CASES = {
         lambda s: planned(s, Close(s.item, s.now), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
+    ),
+    "an issue that was closed without its work": Case(
+        (ReopenUnfinished, None),
+        "PATCH",
+        a_reopening,
+        lambda s: s.world.store.issues[s.item].open,
+        True,
     ),
     "a dropped issue": Case(
         (CloseDropped, None),

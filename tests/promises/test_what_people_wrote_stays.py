@@ -33,6 +33,7 @@ CLOSING = (
     "a finished issue",
     "an issue that a merge closes",
     "an issue that needs no change",
+    "an issue that was closed without its work",
 )
 EDITING = "edited lines"
 NUMBERS = r"(?: \(#[0-9]+(?:, #[0-9]+)*\))?"

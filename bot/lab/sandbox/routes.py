@@ -217,7 +217,7 @@ ROUTES = (
         takes="commit_message commit_title merge_method sha",
     ),
     Route(
-        "PUT", _P + "/update-branch", pulls.update_branch, _FILES_WRITE, creates=True, act=acts.Push,
+        "PUT", _P + "/update-branch", pulls.update_branch, _FILES_WRITE, act=acts.Push,
         takes="expected_head_sha",
     ),
     Route("GET", _R + "/contents/{path}", files.show_contents, _FILES, takes="ref"),
