@@ -2,7 +2,6 @@
 
 import asyncio
 import json
-import re
 from dataclasses import asdict
 
 from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
@@ -71,7 +70,6 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
         "shown": json.dumps(
             [[row.item, row.head, row.base, row.tester] for row in described.pulls]
         ),
-        "listed_at": described.listed_at,
         "is_on": described.is_on,
         "is_running": described.is_running,
         "may_write": may_write,
@@ -93,12 +91,8 @@ async def _handle_merge_form(viewer: Viewer, request: Request) -> None:
         await _enable_merging(viewer, request)
     else:
         shown = _parse_shown_pulls(form.get("shown", ""))
-        listed_at = re.fullmatch("[0-9]{1,15}", form.get("listed_at", ""))
         merge_request = RequestMerge(
-            viewer.describe_item(item)["name"],
-            shown,
-            "despite_checks" in form,
-            listed_at=int(listed_at[0]) if listed_at else 0,
+            viewer.describe_item(item)["name"], shown, "despite_checks" in form
         )
         try:
             await request_merge(calls, viewer.user, item, viewer.audience, merge_request)

@@ -12,10 +12,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from bot.vocabulary import Permission
-from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, MergeHarness, build_store
 from tests.features.merging.joint_runs_harness import request_merge
-from tests.features.merging.pages_harness import locate
 from tests.features.runs.joint_harness import JointHarness
 from tests.replica.harness import parse_issue_name
 
@@ -130,7 +128,6 @@ def test_review_after_the_request_stops_the_merge_while_a_check_still_runs():
 def test_review_that_comes_while_the_person_reads_the_list_stops_the_merge():
     desk = make_desk()
     listed_at = desk.ask(ListMerge(FIRST)).listed_at
-    assert Visitor(desk, "anna").json(locate("merge", desk))["listed_at"] >= listed_at > 0
     desk.do(acts.Review, FIRST, "No.", verdict="changes_requested", by=REVIEWER)
     desk.settle()
     desk.merge(FIRST, listed_at=listed_at)

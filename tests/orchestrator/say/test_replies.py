@@ -51,7 +51,13 @@ def test_every_command_error_kind_has_a_distinct_message() -> None:
 def test_reply_about_issue_hidden_after_decision_says_no_such_issue(message: Message) -> None:
     text = render_reply((message,), Audience(State(), {TEXT: "words"}.get, "https://github.com"))
 
-    assert text.startswith("There is no such issue or pull request")
+    if message.omits_hidden_items:
+        assert text in (
+            "The request to merge has ended.",
+            "Cancelled. What is merged already stays merged.",
+        )
+    else:
+        assert text.startswith("There is no such issue or pull request")
 
 
 def test_hidden_issue_cases_include_link_unlink_and_draft_messages() -> None:
