@@ -34,6 +34,8 @@ class PageFrame:
     language: Language
     version: str = ""
     """The version of the page's data. It is empty on an error page."""
+    read_at: int = 0
+    """When the page's data was read. It is no part of that data, whose version must not change with the time."""
     incomplete: bool = False
     live: bool = False
     confirmation: str = ""

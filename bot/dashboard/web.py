@@ -187,6 +187,7 @@ class Dashboard:
                 if is_live
                 else Response(status_code=204)
             )
+        read_at = self.parts.calls.ports.now()
         data, incomplete = await self._compute_page_data(http)
         if path.endswith(".json"):
             return render_json_response(data | {"incomplete": True} if incomplete else data)
@@ -195,7 +196,9 @@ class Dashboard:
         is_live = is_live and page.live_while(data)
         if "hx-request" in http.headers and not is_live:
             return Response(headers={"hx-refresh": "true"})
-        frame = replace(frame, version=version, incomplete=incomplete, live=is_live)
+        frame = replace(
+            frame, version=version, read_at=read_at, incomplete=incomplete, live=is_live
+        )
         if "hx-request" in http.headers or not (confirmation := self.cookies.read(http, "done")):
             return render_html_response(page.template, data, frame)
         response = render_html_response(

@@ -16,6 +16,7 @@ from bot.vocabulary import InstallationId, IssueRef
 
 T = TypeVar("T")
 Send = Callable[[Call], Awaitable[Outcome]]
+LIST_UNAVAILABLE = "GitHub does not list them at present"
 MAX_PAGES = 5
 """The greatest number of pages, of 100 entries each, that are read of one list."""
 REVIEW_THREADS_QUERY = """query($id: ID!) { node(id: $id) { ... on PullRequestReviewComment { pullRequest {
@@ -162,5 +163,5 @@ class FeedbackReader:
         except reader.NotOffered:
             self.missing[name] = "ecos may not read them"
         except Outage:
-            self.missing[name] = "GitHub does not list them at present"
+            self.missing[name] = LIST_UNAVAILABLE
         return entries

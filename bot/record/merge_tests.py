@@ -22,6 +22,8 @@ class MergeTestOffer:
     """The first one that matches a repository counts."""
     is_remote: bool = False
     """Whether the process has only an agent's token, and so is not known to be the operator's."""
+    has_wrapper: bool | None = None
+    """Whether the profile runs its programs in a wrapper, if that is known."""
 
     def covers(self, repository: str) -> bool:
         name = repository.casefold()

@@ -209,7 +209,10 @@ class AgentRunner:
         while True:
             profile = self._parts.profile
             offer = OfferMergeTests(
-                profile.name, self._work_request.runner, profile.list_test_patterns()
+                profile.name,
+                self._work_request.runner,
+                profile.list_test_patterns(),
+                profile.has_wrapper,
             )
             if offer != offered:
                 with suppress(Outage):  # The slots report it if the bot refuses the runner.

@@ -32,6 +32,7 @@ from tests.runner.joining_harness import (
     run_git,
 )
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+from tests.runner.mornings.user import read_brief
 
 pytestmark = pytest.mark.anyio
 
@@ -199,6 +200,7 @@ async def test_drop_of_the_last_issue_keeps_a_commit_of_a_person_and_the_pull_re
 
     assert run_git(lab, PLAN, "diff", "--name-only", "main", branch).split() == ["mine.txt"]
     assert not lab.is_closed("shop/api#4")
+    assert any("api#4" in line for line in await read_brief(machine))
 
 
 @pytest.mark.long

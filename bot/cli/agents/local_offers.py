@@ -20,7 +20,8 @@ def list_local_offers(
     for name in folder.list_recorded_profiles():
         try:
             if profile := load_recorded_profile(name, folder, environment):
-                offers.append(MergeTestOffer(name, profile.list_test_patterns()))
+                patterns = profile.list_test_patterns()
+                offers.append(MergeTestOffer(name, patterns, has_wrapper=profile.has_wrapper))
         except Misconfigured as error:
             tell(f"The profile {name} cannot test merges: {error}")
     return tuple(offers)

@@ -55,17 +55,20 @@ class ChoreWorker:
         An offer outlasts this process, for the comments written while ecos is off.
         """
         offers = await asyncio.to_thread(_list_offers, self.environment)
-        patterns = {offer.profile: offer.patterns for offer in offers}
+        calls = {
+            offer.profile: OfferMergeTests(
+                offer.profile, _RUNNER_NAME, offer.patterns, bool(offer.has_wrapper)
+            )
+            for offer in offers
+        }
         async with aclosing(remote.create_rpc_client(self.environment)) as bot:
             for runner in (await bot.call(CHORES, ListChores())).offering_runners:
                 profile, _, name = runner.partition("/")
                 if name == _RUNNER_NAME:
-                    patterns.setdefault(profile, ())
-            for profile, covered in patterns.items():
+                    calls.setdefault(profile, OfferMergeTests(profile, _RUNNER_NAME))
+            for arguments in calls.values():
                 with suppress(UserMistake):  # The profile may have run for another bot.
-                    await bot.call(
-                        OFFER_MERGE_TESTS, OfferMergeTests(profile, _RUNNER_NAME, covered)
-                    )
+                    await bot.call(OFFER_MERGE_TESTS, arguments)
 
 
 def _list_offers(environment: Mapping[str, str]) -> tuple[MergeTestOffer, ...]:

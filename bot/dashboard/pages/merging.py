@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+from collections.abc import Mapping
 from dataclasses import asdict
 
 from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
@@ -90,20 +91,19 @@ async def _handle_merge_form(viewer: Viewer, request: Request) -> None:
     elif form.get("do") == "turn-on":
         await _enable_merging(viewer, request)
     else:
-        shown = _parse_shown_pulls(form.get("shown", ""))
-        merge_request = RequestMerge(
-            viewer.describe_item(item)["name"], shown, "despite_checks" in form
-        )
+        merge_request = _parse_merge_form(viewer.describe_item(item)["name"], form)
         try:
             await request_merge(calls, viewer.user, item, viewer.audience, merge_request)
         except ListOutdated as outdated:
             raise UserMistake(outdated.explain(viewer.audience.state.policy.language)) from None
 
 
-def _parse_shown_pulls(field: str) -> tuple[ShownPull, ...]:
-    """Parse the form field that lists the pull requests, heads and bases that the viewer saw. Raises UserMistake."""
+def _parse_merge_form(item: str, form: Mapping[str, str]) -> RequestMerge:
+    """Parse which pull requests, heads and bases the viewer saw, and when. Raises UserMistake."""
     try:
-        return tuple(ShownPull(*map(str, row)) for row in json.loads(field))
+        shown = tuple(ShownPull(*map(str, row)) for row in json.loads(form.get("shown", "")))
+        listed_at = int(form.get("listed_at", 0))
+        return RequestMerge(item, shown, "despite_checks" in form, listed_at=listed_at)
     except (ValueError, TypeError, RecursionError):
         outdated = message("This form is out of date. Go back, reload the page, and try again.")
         raise UserMistake(outdated) from None

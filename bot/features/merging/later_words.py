@@ -39,7 +39,7 @@ def judge_known_requests(candidate: MergeCandidate) -> Hold | None:
         request.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
         and not request.by_agent
         and request.at > candidate.request.informed_at
-        and request.written >= _get_second_of_request(candidate)
+        and request.written >= candidate.request.informed_second
         for request in requests
     )
     return _CHANGES_REQUESTED if is_overruled else None
@@ -53,7 +53,7 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
         review
         for review in await remote.fetch_list(endpoint) or ()
         if review.submitted_at
-        and to_instant(review.submitted_at) >= _get_second_of_request(candidate)
+        and to_instant(review.submitted_at) >= candidate.request.informed_second
     ]
     last_verdicts = {
         to_actor(review.user): verdict
@@ -72,11 +72,6 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
     return None
 
 
-def _get_second_of_request(candidate: MergeCandidate) -> Instant:
-    """Return the time of the request, or of its list, as GitHub would state it, which knows only whole seconds."""
-    return Instant(candidate.request.informed_at // 1_000 * 1_000)
-
-
 async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteRepository) -> list[_Text]:
     """Fetch the recent comments on the pull request, its lines, its issues and its plan."""
     pull = candidate.pinned.pull
@@ -85,7 +80,7 @@ async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteReposit
         item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request
     )
     threads = {pull, *list_issues_of_pull(pull, state), *plans}
-    since = max(_get_second_of_request(candidate), candidate.now - MAX_WAIT_FOR_COMMAND)
+    since = max(candidate.request.informed_second, candidate.now - MAX_WAIT_FOR_COMMAND)
     return await _fetch_comments(pull, threads, since, remote, state=state)
 
 
@@ -144,6 +139,6 @@ def _may_be_unread_command(text: _Text, candidate: MergeCandidate) -> bool:
     wait = MAX_WAIT_FOR_COMMAND if thread.updated_at < written_at else MIN_WAIT_FOR_COMMAND
     # The comment that made the request has exactly its time.
     is_later = (
-        written_at >= _get_second_of_request(candidate) and written_at != candidate.request.at
+        written_at >= candidate.request.informed_second and written_at != candidate.request.at
     )
     return is_later and candidate.now < written_at + wait and _is_command_of_person(text, state)

@@ -28,7 +28,7 @@ from bot.features.merging.selection import (
     select_pulls,
     sort_for_merging,
 )
-from bot.features.merging.testers import plan_merge_test
+from bot.features.merging.testers import mark_late_tests, plan_merge_test
 from bot.frozen import dataclass
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
@@ -61,7 +61,7 @@ class MergeListing:
         self, state: State, offers: Sequence[MergeTestOffer] = ()
     ) -> tuple[PinnedPull, ...]:
         """Return the pull requests to merge, each fixed to its current head commit and base branch."""
-        return tuple(
+        pinned_pulls = tuple(
             PinnedPull(
                 pull,
                 remote_pull.head_commit,
@@ -80,6 +80,7 @@ class MergeListing:
             )
             for pull, remote_pull in self.pulls.items()
         )
+        return tuple(mark_late_tests(pinned_pulls, state))
 
 
 async def fetch_merge_listing(

@@ -4,9 +4,10 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from bot.commands.parser import parse_commands
+from bot.errors import Outage
 from bot.features.merging.remote_repository import MergeablePull, RemoteRepository
 from bot.frozen import dataclass
-from bot.github.feedback import FeedbackReader
+from bot.github.feedback import LIST_UNAVAILABLE, FeedbackReader
 from bot.github.objects import parse_review_verdict, to_actor
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.writes.marker import find_marker
@@ -108,4 +109,6 @@ async def _fetch_remarks(pull: MergeablePull, remote: RemoteRepository) -> list[
                     to_actor(review.user), review.submitted_at, review.body or "", approves=approves
                 )
             )
+    if LIST_UNAVAILABLE in feedback.missing.values():
+        raise Outage(f"GitHub does not list the comments of {feedback.ref} at present")
     return sorted(remarks, key=lambda remark: remark.at)

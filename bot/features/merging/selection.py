@@ -6,6 +6,7 @@ from enum import StrEnum
 from bot.features.merging.dependencies import (
     list_merge_obstacles,
     list_visible_dependencies,
+    map_dependents,
     select_prerequisites,
 )
 from bot.features.merging.dropped_work import list_dropped_issues
@@ -112,7 +113,7 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     """
     order = compute_merge_order_around(item, audience)
     if is_pull(item, audience):
-        return MergePreview(order, {})
+        return _hold_back_for_red_branches(order, audience)
     state = audience.state
     own_pulls = find_open_pulls(item, audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
@@ -137,6 +138,18 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     stopped = tuple(step for pull, step in steps.items() if pull not in taken)
     alone = dict.fromkeys(steps.keys() - own_pulls, "elsewhere")
     alone |= {pull: row.why.value for pull, row in refused.items()}
+    return MergePreview(replace(order, free=free, stopped=stopped), alone)
+
+
+def _hold_back_for_red_branches(order: MergeOrder, audience: Audience) -> MergePreview:
+    """Return ``order`` with those steps stopped that build on a merge after which a default branch is red."""
+    pulls = [step.item for step in order.free]
+    red = [pull for pull in pulls if list_red_prerequisites(pull, audience)]
+    dependents = map_dependents(pulls, audience) if red else {}
+    held = {other for pull in red for other in (pull, *dependents[pull])}
+    free = tuple(step for step in order.free if step.item not in held)
+    stopped = (*(step for step in order.free if step.item in held), *order.stopped)
+    alone = dict.fromkeys(red, OmissionReason.BRANCH_RED.value)
     return MergePreview(replace(order, free=free, stopped=stopped), alone)
 
 

@@ -3,13 +3,13 @@
 from collections.abc import Iterator, Sequence
 
 from bot.errors import Outage
+from bot.features.merging.before_plan import fetch_commits_before_plan
 from bot.features.merging.candidate import Hold, MergeCandidate
 from bot.features.merging.dependencies import select_prerequisites
 from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
-from bot.features.merging.testers import may_run_code
+from bot.features.merging.testers import may_test_before_merge
 from bot.frozen import replace
 from bot.github.pulls import Send
-from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
@@ -24,7 +24,6 @@ from bot.state.feature_tables.merges import (
     MergeStage,
     MergeTestOrder,
     PinnedPull,
-    UntestedReason,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.vocabulary import IssueId, RepoId
@@ -50,11 +49,7 @@ async def judge_merge_test(
     if candidate.ignores_checks or not pinned.test_plan.profile:
         return None
     unmerged = _list_unmerged_dependencies(candidate)
-    if any(
-        other.test_plan.untested is UntestedReason.UNTRUSTED
-        or not may_run_code(pinned.test_plan.profile, other.pull, state)
-        for other in unmerged
-    ):
+    if not all(may_test_before_merge(pinned.test_plan.profile, other, state) for other in unmerged):
         return None  # That code may run only once it is merged, so the test comes then.
     if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
         return None  # Its pins hold the merge, and may bring another head.
@@ -65,7 +60,7 @@ async def judge_merge_test(
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
-        commits_before_plan=_list_commits_before_plan(candidate),
+        commits_before_plan=await fetch_commits_before_plan(candidate, send),
     )
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
@@ -88,21 +83,6 @@ def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
         if other.pull in needed
         if other.pull.repo != pinned.pull.repo or other.base == pinned.base
     ]
-
-
-def _list_commits_before_plan(candidate: MergeCandidate) -> tuple[tuple[RepoId, str], ...]:
-    """List what each default branch was at before it got the candidate's dependencies or the rest of its plan."""
-    pull = candidate.pinned.pull
-    landings = LANDINGS.of(candidate.audience.state)
-    oldest_first = sorted(landings, key=lambda merged: landings[merged].entry)
-    needed = select_prerequisites(pull, oldest_first, candidate.audience)
-    commits: dict[RepoId, str] = {}
-    for merged in oldest_first:
-        landing = landings[merged]
-        commit = landing.findings.landed_on or landing.judged_base
-        if commit and (merged in needed or pull in landing.others):
-            commits.setdefault(merged.repo, commit)
-    return tuple(commits.items())
 
 
 def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:

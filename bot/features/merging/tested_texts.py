@@ -14,6 +14,8 @@ def announce_test(plan: MergeTestPlan, language: Language) -> Markdown:
     """Return the sentence that says who tests a merge, or why nobody does. Older requests have none."""
     if plan.untested:
         return _TEXTS[language].untested_announced(why=plan.untested.value)
+    if plan.comes_late:
+        return _TEXTS[language].late_test_announced(profile=plan.profile)
     return _TEXTS[language].test_announced(profile=plan.profile) if plan.profile else Markdown("")
 
 

@@ -1,8 +1,9 @@
 """Decides which profile will test the merge of a pull request, or why none will. Pure."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from bot.features.merging.selection import is_by_outsider
+from bot.frozen import replace
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
@@ -10,6 +11,7 @@ from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
 from bot.state.feature_tables.merges import (
     MergeStage,
     MergeTestPlan,
+    PinnedPull,
     UntestedReason,
     find_merge_request,
 )
@@ -33,16 +35,36 @@ def plan_merge_test(
     if results and results[-1].only_in_workspace:
         return MergeTestPlan(untested=UntestedReason.WORKSPACE)
     stored = MERGE_TEST_OFFERS.of(state)
-    offers = [
-        offer
-        for offer in (*own_offers, *(stored[runner] for runner in sorted(stored)))
-        if _may_test(offer, pull, state)
-    ]
+    all_offers = (*own_offers, *(stored[runner] for runner in sorted(stored)))
+    offers = [offer for offer in all_offers if _may_test(offer, pull, state)]
+    maker = get_repair_state(pull, state).maker
+    wrappers = {offer.has_wrapper for offer in all_offers if offer.profile == maker}
+    is_unwrapped = False in wrappers and True not in wrappers
     repository = str(state.repositories[pull.repo].snapshot.name)
     for offer in offers:
         if offer.covers(repository):
-            return MergeTestPlan(offer.profile)
-    return MergeTestPlan(untested=UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER)
+            return MergeTestPlan(offer.profile, is_unwrapped=is_unwrapped)
+    reason = UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER
+    return MergeTestPlan(untested=reason, is_unwrapped=is_unwrapped)
+
+
+def may_test_before_merge(profile: str, dependency: PinnedPull, state: State) -> bool:
+    """Return whether a test with ``profile`` may run the code of the unmerged ``dependency``."""
+    plan = dependency.test_plan
+    if plan.untested is UntestedReason.UNTRUSTED:
+        return False
+    return plan.is_unwrapped or _may_run_code(profile, dependency.pull, state)
+
+
+def mark_late_tests(pulls: Sequence[PinnedPull], state: State) -> Iterator[PinnedPull]:
+    """Yield ``pulls``, with a mark on those that can be tested only after a dependency is merged."""
+    for pinned in pulls:
+        profile = pinned.test_plan.profile
+        comes_late = bool(profile) and any(
+            pinned.pull in other.dependents and not may_test_before_merge(profile, other, state)
+            for other in pulls
+        )
+        yield replace(pinned, test_plan=replace(pinned.test_plan, comes_late=comes_late))
 
 
 def preview_merge_test(pull: IssueId, state: State) -> MergeTestPlan:
@@ -56,7 +78,7 @@ def preview_merge_test(pull: IssueId, state: State) -> MergeTestPlan:
             return plan_merge_test(pull, state, is_trusted=is_trusted)
 
 
-def may_run_code(profile: str, pull: IssueId, state: State) -> bool:
+def _may_run_code(profile: str, pull: IssueId, state: State) -> bool:
     """Return whether ``profile`` may run the unmerged code of ``pull``.
 
     What a runner's agent wrote runs only with its own profile, since another may lack the wrapper.
@@ -77,4 +99,4 @@ def _may_test(offer: MergeTestOffer, pull: IssueId, state: State) -> bool:
         return False
     if offer.is_remote:
         return has_vouched_for(offer.profile, pull, state)
-    return may_run_code(offer.profile, pull, state)
+    return _may_run_code(offer.profile, pull, state)

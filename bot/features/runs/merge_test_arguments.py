@@ -21,6 +21,7 @@ class OfferMergeTests(Arguments, frozen=True):
     profile: ProfileName
     runner: Annotated[str, Meta(pattern=r"\A[\w-]{1,40}\Z")]
     patterns: Annotated[tuple[RepositoryPattern, ...], Meta(max_length=5_000)] = ()
+    has_wrapper: bool = True
 
 
 class PullHead(Struct, frozen=True):

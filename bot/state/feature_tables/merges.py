@@ -92,6 +92,10 @@ class MergeTestPlan:
 
     profile: str = ""
     untested: UntestedReason | None = None
+    is_unwrapped: bool = False
+    """Whether the pull request's code has run without a wrapper, so that any profile may run it."""
+    comes_late: bool = False
+    """Whether the test waits for the merge of a dependency whose code ``profile`` may not run."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,6 +193,11 @@ class MergeRequest:
     def informed_at(self) -> Instant:
         """The time up to which the requester could know of requests for changes, and so overrules them."""
         return self.listed_at or self.at
+
+    @property
+    def informed_second(self) -> Instant:
+        """``informed_at`` as GitHub would state it, which knows only whole seconds."""
+        return Instant(self.informed_at // 1_000 * 1_000)
 
     @property
     def waiting_pulls(self) -> tuple[PinnedPull, ...]:

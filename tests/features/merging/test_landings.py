@@ -225,3 +225,11 @@ def test_half_merged_plan_stops_asking_to_mend_a_branch_that_is_green_again():
     set_main_status(desk, "success")
     desk.settle()
     assert "no longer red" in read_merge_needs(desk)[Wait.HALF_MERGED]
+
+
+def test_plan_of_one_pull_request_says_that_its_library_is_red():
+    desk = start_with_green_main()
+    set_main_status(desk, "failure")
+    desk.settle()
+    desk.says("anna", SECOND, "/ecos plan")
+    assert "Mend that branch first" in desk.list_reply_texts(SECOND)[-1]

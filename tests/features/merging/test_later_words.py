@@ -2,12 +2,14 @@
 
 import pytest
 
+from bot.errors import Outage
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.candidate import MergeCandidate
 from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, judge_known_requests
 from bot.features.merging.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
@@ -268,3 +270,9 @@ def test_merge_waits_for_a_command_that_was_written_in_the_second_of_the_request
     desk.ask(RequestMerge(FIRST, (ShownPull(row.item, row.head, row.base),)))
     pass_check_before_ecos_hears(desk)
     assert desk.list_merged() == []
+
+
+def test_list_is_not_made_while_github_does_not_show_the_reviews():
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(502), "GET", "/reviews$", 1_000),)))
+    with pytest.raises(Outage, match="does not list the comments"):
+        desk.ask(ListMerge(FIRST))

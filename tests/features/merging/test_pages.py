@@ -2,14 +2,17 @@
 
 import re
 from dataclasses import replace
+from html import unescape
 
 from bot.dashboard.pages import merging
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
+from bot.vocabulary import Permission
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness
 from tests.features.merging.pages_harness import locate
+from tests.replica.harness import parse_issue_name
 
 
 def test_commit_pushed_during_review_makes_the_merge_page_link_back_to_the_review():
@@ -27,6 +30,20 @@ def test_commit_pushed_during_review_makes_the_merge_page_link_back_to_the_revie
     assert 'name="shown"' not in anna.html(link)
     assert f'href="{locate("review", desk)}"' in anna.html(link)
     assert 'name="shown"' in anna.html(read_review())
+
+
+def test_review_that_comes_after_the_merge_page_was_loaded_stops_the_merge():
+    desk = MergeHarness()
+    desk.act(acts.SetRole("anna", parse_issue_name(FIRST).repo, "tom", Permission.TRIAGE))
+    anna, page = Visitor(desk, "anna"), locate("merge", desk)
+    fields = re.findall('name="(shown|listed_at)" value="(.*?)"', anna.html(page))
+    desk.do(acts.Review, FIRST, "No.", verdict="changes_requested", by="tom")
+    desk.settle()
+
+    anna.post(page, **{name: unescape(value) for name, value in fields})
+    desk.settle()
+
+    assert desk.list_stages()[0] == "changes-requested"
 
 
 def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeypatch):

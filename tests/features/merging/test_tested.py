@@ -277,19 +277,38 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
     assert bool(harness.run(harness.request(token, ListChores(profile))).merge_tests) == has_vouched
 
 
-def test_unmerged_work_of_another_profile_is_no_part_of_a_test():
+@pytest.mark.parametrize("wrappers", [[], [False], [True], [False, True]])
+def test_unmerged_work_of_another_profile_is_part_of_a_test_only_if_it_ran_unwrapped(wrappers):
     harness = run_harness.RunHarness(store=build_store())
+    without_tests = (RepositoryPattern("*", has_tests=False),)
+    for runner, has_wrapper in enumerate(wrappers):
+        harness.ask(OfferMergeTests(run_harness.PROFILE, str(runner), without_tests, has_wrapper))
     harness.ask(Enroll(PROFILE))
     harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE))
     harness.deliver(harness.job())
     body = f"Part of gerivdb/{harness.plan}\n\nDepends on #{run_harness.NUMBER}"
     harness.act(acts.OpenPull("anna", run_harness.WAZAA, "More", body, 901, {"b.py": "1"}))
+    harness.settle()
+    is_early = wrappers == [False]
+    assert ("only after" not in harness.ask(ListMerge(harness.plan)).pulls[1].test) == is_early
 
     request_merge(harness, harness.plan)
     harness.wait(180_000)
 
     [job] = harness.ask(ListChores()).merge_tests
-    assert [head.number for head in job.heads] == [901]
+    assert [head.number for head in job.heads] == [run_harness.NUMBER] * is_early + [901]
+
+
+def test_job_names_the_commit_before_a_library_that_was_merged_by_hand():
+    desk = RunnerDesk()
+    library = desk.id(FIRST).repo
+    before = tip(desk.world.store, library)
+    desk.do(acts.MergePull, FIRST)
+    desk.settle()
+
+    desk.merge(SECOND)
+
+    assert desk.find_job(SECOND).commits_before_plan == ((library, before),)
 
 
 def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the_test():

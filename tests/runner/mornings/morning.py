@@ -207,8 +207,6 @@ class Morning:
         assert not self._mishaps[1:], "Nobody has disturbed the merges."
 
     def _play_mishap(self):
-        if self._user.is_deciding and People.request_changes in self._mishaps[:1]:
-            return
         find_pull = self._hosting.find_unmerged_pull
         tasks = [
             task for task in self._tasks if task not in self._oracle.dropped and find_pull(task)

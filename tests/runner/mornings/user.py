@@ -16,31 +16,26 @@ from tests.runner.mornings.mishaps import People
 from tests.runner.mornings.project import PLANS
 
 
+async def read_brief(machine):
+    lab = machine.lab
+    report = await asyncio.to_thread(fetch_bot_report, lab.environment())
+    audience = Audience(lab.stage.run.bot.state, lambda _: "", "", None, lab.stage.clock())
+    needs = list_needs(audience, read_live_facts(report))
+    return [describe_entry(entry, audience) for entry in needs]
+
+
 @dataclass
 class User:
     """Never overrides a check, and merges nothing by hand. The methods raise Outage while the bot is down."""
 
     machine: RunnerMachine
     people: People
-    is_deciding: bool = False
-    """Whether the user is between a list and the request, which overrules what was said meanwhile."""
 
     async def take_turn(self):
-        lines = await self._read_brief()
+        lines = await read_brief(self.machine)
         if not ([*filter(self._follow_advice, lines)] or [*filter(self._remove_dependency, lines)]):
             for plan in self.people.dice.sample(PLANS, k=len(PLANS)):
-                self.is_deciding = True
-                try:
-                    await self._ask_for_merge(plan)
-                finally:
-                    self.is_deciding = False
-
-    async def _read_brief(self):
-        lab = self.machine.lab
-        report = await asyncio.to_thread(fetch_bot_report, lab.environment())
-        audience = Audience(lab.stage.run.bot.state, lambda _: "", "", None, lab.stage.clock())
-        needs = list_needs(audience, read_live_facts(report))
-        return [describe_entry(entry, audience) for entry in needs]
+                await self._ask_for_merge(plan)
 
     def _follow_advice(self, line):
         """Return whether ``line`` asked for something, which is now done."""
@@ -94,5 +89,7 @@ class User:
         if listed.pulls and not (listed.is_running or is_change_missing):
             shown = tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)
             with suppress(UserMistake):  # A pull request has just changed.
-                await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown))
+                await bot.call(
+                    REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at)
+                )
                 print(f"the user asks to merge {plan}")

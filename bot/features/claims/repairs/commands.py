@@ -156,8 +156,7 @@ def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
 def _stops_merge(pull: IssueId, speaker: Speaker, state: State) -> bool:
     """Return whether ``pull`` waits for a merge that was asked for before the command was written."""
     found = find_merge_request(pull, state) if is_awaiting_merge(pull, state) else None
-    # GitHub states the time of a comment in whole seconds.
-    return found is not None and speaker.at // 1_000 >= found[0].informed_at // 1_000
+    return found is not None and speaker.at >= found[0].informed_second
 
 
 def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:

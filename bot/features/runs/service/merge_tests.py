@@ -98,7 +98,12 @@ async def record_offer(calls: Calls, caller: Caller, params: types.OfferMergeTes
     is_remote = _is_remote(caller)
     # An agent's token must not replace or withdraw the offer of the operator's runner.
     runner = f"{profile}/{params.runner}" + (" (remote)" if is_remote else "")
-    offer = MergeTestOffer(profile, params.patterns, is_remote) if params.patterns else None
+    has_wrapper = params.has_wrapper or is_remote  # Only the operator can say that code needs none.
+    offer = (
+        MergeTestOffer(profile, params.patterns, is_remote, has_wrapper)
+        if params.patterns
+        else None
+    )
     if MERGE_TEST_OFFERS.of(caller.state).get(runner) == offer:
         return False
     await calls.submit_and_await_decision(MergeTestOfferCalled(runner, offer))
