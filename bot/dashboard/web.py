@@ -187,7 +187,7 @@ class Dashboard:
                 if is_live
                 else Response(status_code=204)
             )
-        read_at = self.parts.calls.ports.now()
+        read_at = self.parts.now()
         data, incomplete = await self._compute_page_data(http)
         if path.endswith(".json"):
             return render_json_response(data | {"incomplete": True} if incomplete else data)

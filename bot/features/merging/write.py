@@ -66,6 +66,8 @@ MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
 """The longest pause between a verdict and the reads of its write, or between two of those. After a sleep or a
 restore, the watcher decides anew.
 """
+MAX_PAUSE_AFTER_LAST_LOOK = Duration(10_000)
+"""The longest pause after the last read of the pull request itself. GitHub's call does not pin its base branch."""
 
 
 @kind("merge-pull")
@@ -116,10 +118,14 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
         return NOTHING_SENT
     response_times = [candidate.now]
+    times_since_last_look: list[Instant] = []
 
     async def send_and_record_time(call: Call) -> Outcome:
         response = await task.send(call)
         response_times.append(response.at)
+        if call.path == f"{build_repository_path(task.repo)}/pulls/{action.item.number}":
+            times_since_last_look.clear()
+        times_since_last_look.append(response.at)
         return response.outcome
 
     reads = ReadRound(send_and_record_time, task.run_concurrently)
@@ -150,10 +156,15 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
     if send_step is None or not (action.is_draft or verdict == expected):
         return NOTHING_SENT
-    pauses = (end - start for start, end in pairwise([action.judged_at, *response_times]))
-    if max(pauses) > MAX_PAUSE_BEFORE_WRITE:
+    if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
+        return NOTHING_SENT
+    if _has_pause(times_since_last_look, MAX_PAUSE_AFTER_LAST_LOOK):
         return NOTHING_SENT
     return await send_step(task)
+
+
+def _has_pause(times: list[Instant], longer_than: Duration) -> bool:
+    return any(end - start > longer_than for start, end in pairwise(times))
 
 
 async def _prepare_step(

@@ -14,7 +14,7 @@ from bot.lab.sandbox.journal import Requested
 from tests.features.merging.desk import PULLS, GroupMergeHarness, MergeHarness, build_store
 from tests.replica.harness import parse_issue_name
 
-QUICK = (1, 4, 6)
+QUICK = (1, 4, 6, 27)
 """A change of leader, and stories that notice a merge without ``sha``, out of order, or into another base."""
 ALL = 100
 STEPS = 14
