@@ -1,0 +1,97 @@
+"""Finds the repositories that a plan names, or was given. Pure.
+
+Many repositories are called by common words, such as ``docs`` or ``tests``. So such a word counts only where
+a sentence says that work goes there, or where a plan uses it as a label.
+"""
+
+import re
+from collections.abc import Callable, Iterator
+
+from bot.features.split.verify import resolve_repository_name
+from bot.orchestrator.say.audience import Audience
+from bot.text.lazy_pattern import compile_lazily
+from bot.vocabulary import IssueId, RepoId
+
+RepositoryResolver = Callable[[str], RepoId | None]
+"""Returns the repository that ``NAME`` or ``OWNER/NAME`` means, if there is one."""
+
+_CONTEXT_CHARS = 40
+_WORD = compile_lazily(r"\.?\w(?:[\w./-]*\w)?")
+_GIVEN_LINE = compile_lazily(r"^> (?:Repositories|Dépôts)\s?:(.*)", re.MULTILINE)
+_ARTICLE = r"(?:(?:the|both|my|our|le|la|les|mon|ma|notre)\s+|l['’])?"
+_BEFORE_PLACE = compile_lazily(
+    r"\b(?:to|in|into|on|across|from|between|repos?|repository|repositories"
+    rf"|dans|à|au|sur|vers|entre|côté|dépôts?)\s?:?\s+{_ARTICLE}\Z",
+    re.IGNORECASE,
+)
+_BEFORE_OWNER = compile_lazily(rf"\b(?:(?:for|of|pour|de|du)\s+|d['’]){_ARTICLE}\Z", re.IGNORECASE)
+_BETWEEN_NAMES = compile_lazily(
+    rf"\s*(?:,|,?\s*(?:and|et|&|\+))\s*(?:(?:for|of|pour|de|du)\s+|d['’])?{_ARTICLE}", re.IGNORECASE
+)
+_AFTER_VERB = compile_lazily(r" (?:the|an?|it|them|all|each|every)\b", re.IGNORECASE)
+_LABEL = compile_lazily(
+    r"(?:^[\W\dx]*|\d )@\s?[:—]|[\[(]@[\])]|\|\s*@\s*\||^#+ (?:.*: )?@\s*$|@ repo(?:sitory)?\b",
+    re.MULTILINE,
+)
+"""Matches a name, written as ``@``, that labels a line, a heading or a row."""
+
+
+def list_plan_repositories(plan: IssueId, text: str, audience: Audience) -> list[RepoId]:
+    """List the plan's own repository, and then those that it was given or else those that ``text`` names.
+
+    ``text`` is the plan's whole text. The plan's readers may know of each, but perhaps not see its code.
+    """
+
+    def resolve(name: str) -> RepoId | None:
+        return resolve_repository_name(name, audience)
+
+    body = audience.state.items[plan].body
+    given = read_given_names((body and audience.words(body)) or "")
+    repos = filter(None, map(resolve, given)) if given else find_named_repositories(text, resolve)
+    return [*dict.fromkeys((plan.repo, *repos))]
+
+
+def read_given_names(description: str) -> list[str]:
+    """Return the names in the line "Repositories:", which ends the master issue of a typed plan."""
+    lines = _GIVEN_LINE.findall(description)
+    return _WORD.findall(lines[-1]) if lines else []
+
+
+def find_named_repositories(text: str, resolve: RepositoryResolver) -> list[RepoId]:
+    """List the repositories in which ``text`` asks for work, in the order of the text.
+
+    In "support for docs in api", only ``api`` is one: "for" and "of" count only if no place is named.
+    """
+    text = re.sub(r"[`*\"«»“”@]", "", text)
+    places: list[RepoId] = []
+    owners: list[RepoId] = []
+    last_list = None
+    last_end = 0
+    for word, repo in _find_repository_words(text, resolve):
+        before = text[max(0, word.start() - _CONTEXT_CHARS) : word.start()]
+        after = text[word.end() : word.end() + _CONTEXT_CHARS]
+        if after.startswith("#"):  # An item is cited.
+            last_list = owners
+        elif last_list is not None and _BETWEEN_NAMES.fullmatch(text, last_end, word.start()):
+            last_list = None if _AFTER_VERB.match(after) else last_list
+        elif not word[0].isalpha() or _LABEL.search(f"{before}@{after}"):
+            last_list = places
+        elif before.lower().endswith("to ") and _AFTER_VERB.match(after):  # "to test the login"
+            last_list = None
+        elif _BEFORE_PLACE.search(before):
+            last_list = places
+        else:
+            last_list = owners if _BEFORE_OWNER.search(before) else None
+        if last_list is not None:
+            last_list.append(repo)
+        last_end = word.end()
+    return [*dict.fromkeys(places or owners)]
+
+
+def _find_repository_words(
+    text: str, resolve: RepositoryResolver
+) -> Iterator[tuple[re.Match[str], RepoId]]:
+    repo_by_word = {word: resolve(word) for word in set(_WORD.findall(text))}
+    for word in _WORD.finditer(text):
+        if (repo := repo_by_word[word[0]]) is not None:
+            yield word, repo
