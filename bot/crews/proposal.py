@@ -9,7 +9,7 @@ from enum import StrEnum
 
 from bot.vocabulary import FactId
 
-MAX_PROPOSED_ISSUES = 15
+MAX_PROPOSED_ISSUES = 50
 MAX_PROPOSED_DEPENDENCIES = 50
 MAX_PROPOSED_TITLE_LENGTH = 120
 """The maximum length of a proposed issue's title, in code points."""
@@ -17,6 +17,21 @@ MAX_PROPOSED_BODY_LENGTH = 2_000
 """The maximum length of a proposed issue's body, in code points."""
 MAX_QUOTE_LENGTH = 240
 """The maximum length of a quote from the plan, and of the reason for leaving a line out, in code points."""
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Passage:
+    """The lines ``first`` to ``last`` of a plan's whole text, both included. Lines count from 1."""
+
+    first: int
+    last: int
+
+    @property
+    def numbers(self) -> range:
+        return range(self.first, self.last + 1)
+
+    def __str__(self) -> str:
+        return str(self.first) if self.first == self.last else f"{self.first}-{self.last}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +54,8 @@ class ProposedIssue:
     """The open lines of the plan that the issue covers."""
     is_manual: bool = False
     """Whether the issue is a step for a person, which no agent takes."""
+    passages: tuple[Passage, ...] = ()
+    """The parts of the plan that filing copies below ``body``. Several issues may share one."""
 
 
 class Verdict(StrEnum):

@@ -36,6 +36,7 @@ _OPTIONAL_KEYS = (
     "wish",
     "reads_code",
     "is_manual",
+    "passages",
 )
 """The keys that may be missing, and that a brief contains only where they have a value.
 

@@ -60,6 +60,12 @@ def strip_hidden_text(source: str) -> str:
     return strip_invisible_characters(_strip_html_comments(source))
 
 
+def blank_hidden_text(source: str) -> str:
+    """Remove what :func:`strip_hidden_text` removes, but keep the line numbers. Lines must end in line feeds."""
+    visible = _strip_html_comments(source, keeps_lines=True)
+    return strip_invisible_characters(re.sub("[\x85\u2028\u2029]", " ", visible))
+
+
 def strip_terminal_escapes(output: str) -> str:
     """Remove the sequences with which a program sets a terminal's colours, cursor, title or links."""
     return _TERMINAL_ESCAPE.sub("", output)
@@ -107,7 +113,7 @@ def _is_needed_by_emoji_or_script(source: str, offset: int) -> bool:
     return False
 
 
-def _strip_html_comments(source: str) -> str:
+def _strip_html_comments(source: str, *, keeps_lines: bool = False) -> str:
     """Remove the HTML comments that GitHub does not show.
 
     As in a browser, declarations such as ``<?php`` are comments too, and an unclosed comment extends to the
@@ -137,6 +143,8 @@ def _strip_html_comments(source: str) -> str:
             )
         else:
             position = source.find(">", delimiter.start()) + 1 or len(source)
+        if keeps_lines:
+            parts.append("\n" * source.count("\n", delimiter.start(), position))
     return "".join((*parts, source[position:]))
 
 
@@ -193,6 +201,12 @@ def mark_block_quotes_as_untrusted(source: str) -> str:
         quote = lines[number][len(indent) :]
         lines[number] = f"{indent}> {QUOTE_MARK}\n{' ' * len(indent)}{quote}"
     return "".join(lines)
+
+
+def mark_block_quotes_in_place(source: str) -> str:
+    """Mark block quotes as untrusted within their first line, so that each line keeps its number."""
+    marked = mark_block_quotes_as_untrusted(source.replace(f"{QUOTE_MARK}\n", f"{QUOTE_MARK} \n"))
+    return re.sub(rf"(?<={re.escape(QUOTE_MARK)})\n *>", "", marked)
 
 
 @cache

@@ -7,6 +7,7 @@ words are code, in which nothing is markup, a mention or a reference, and they a
 import re
 from collections.abc import Iterator, Sequence
 
+from bot.crews.proposal import Passage
 from bot.frozen import dataclass
 from bot.text.escape import format_code_block, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
@@ -25,13 +26,15 @@ _HEADING = compile_lazily(r"#{1,6}\s+(.*)")
 _ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?\b")
 _FENCE = compile_lazily(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
 _FIELD_NAMES = {
-    Language.ENGLISH: ("repository", "skills", "needs", "lines", "manual"),
-    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "manuel"),
+    Language.ENGLISH: ("repository", "skills", "needs", "lines", "passages", "manual"),
+    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "passages", "manuel"),
 }
 _FIELD_POSITIONS = {
     name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)
 }
 _MANUAL_POSITION = _FIELD_POSITIONS["manual"]
+_PASSAGES_POSITION = _FIELD_POSITIONS["passages"]
+_PASSAGE = compile_lazily(r"([0-9]{1,7})(?: ?[-\u2013] ?([0-9]{1,7}))?")
 _YES = {Language.ENGLISH: "yes", Language.FRENCH: "oui"}
 _ANSWERS = {"yes": True, "oui": True, "no": False, "non": False}
 """The values that the field ``manual`` can have."""
@@ -51,6 +54,8 @@ class WrittenIssue:
     body: str
     is_manual: bool = False
     """Whether the issue is a step for a person. If its block does not say, a mark in its title does."""
+    passages: tuple[Passage, ...] = ()
+    """The parts of the plan's whole text that filing copies."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,8 +107,10 @@ def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
 def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
     """Render the heading of a proposed issue, the ``remarks``, and a code block with its fields and body."""
     values = (issue.repository, *map(", ".join, (issue.skills, issue.needs, issue.lines)))
-    *names, manual = _FIELD_NAMES[language]
+    *names, passages, manual = _FIELD_NAMES[language]
     fields = [f"{name}: {value}".strip() for name, value in zip(names, values, strict=True)]
+    if issue.passages:
+        fields.append(f"{passages}: {', '.join(map(str, issue.passages))}")
     if issue.is_manual:
         fields.append(f"{manual}: {_YES[language]}")
     content = "\n".join((*fields, "", normalize_newlines(issue.body))).strip()
@@ -122,7 +129,7 @@ def find_offset_in_block(words: str, key: str, text: str) -> int:
 
 
 def render_editing_help(texts: TemplateMacros, language: Language) -> str:
-    _, _, needs, lines, _ = _FIELD_NAMES[language]
+    _, _, needs, lines, *_ = _FIELD_NAMES[language]
     return texts.how_to_edit(needs=needs, lines=lines)
 
 
@@ -207,7 +214,7 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
     """Parse a proposed issue from its checklist line and its code block.
 
     Return None unless it has exactly one line and one block; a fence inside the body makes two blocks. If a
-    line at the head of the block is not a field, repeats one, or has neither yes nor no for ``manual``,
+    line at the head of the block is not a field, repeats one, or has a value that its field cannot have,
     return that line.
     """
     if len(titles) != 1 or len(blocks) != 1:
@@ -225,6 +232,9 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
             if is_manual is None:
                 return line
         fields[position] = tuple(filter(None, map(str.strip, value.split(","))))
+        if position == _PASSAGES_POSITION and not all(map(_PASSAGE.fullmatch, fields[position])):
+            return line
+    ranges = _PASSAGE.findall(",".join(fields.get(_PASSAGES_POSITION, ())))
     repository, skills, needs, lines = (fields.get(position, ()) for position in range(4))
     title = quoted[2] if (quoted := _INLINE_CODE.fullmatch(titles[0])) else titles[0]
     return WrittenIssue(
@@ -236,6 +246,7 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
         lines=lines,
         body=body,
         is_manual=bool(is_manual),
+        passages=tuple(Passage(int(first), int(last or first)) for first, last in ranges),
     )
 
 

@@ -12,6 +12,7 @@ from bot.features.split import (
     texts,
     writes,
 )
+from bot.features.split.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.plans import FILED_LINES
@@ -26,7 +27,7 @@ _PURPOSE = PurposeDefinition(
 SPLITTING = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
     folds=(*facts.FOLDS, line_tracking.FOLD),
-    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES),
+    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES, FILED_PASSAGES, STORED_FILES),
     message_renderers=texts.MESSAGE_RENDERERS,
     log_descriptions=(
         *facts.LOG_DESCRIPTIONS,

@@ -68,6 +68,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
             quote=quotes.get(issue.key, issue.title),
             lines=tuple(line_ids[number] for number in issue.lines if number in line_ids),
             is_manual=issue.is_manual,
+            passages=issue.passages,
         )
         for issue in (*edited.issues, *unticked)
     )

@@ -315,6 +315,7 @@ class _ProposalRenderer:
             lines=lines,
             body=issue.body,
             is_manual=issue.is_manual or has_manual_mark(issue.title),
+            passages=issue.passages,
         )
 
     def _render_left_out_lines(

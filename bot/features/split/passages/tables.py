@@ -1,0 +1,41 @@
+"""Defines the tables with the texts of plan files, and with the passages that issues were filed for."""
+
+from bot.crews.proposal import Passage
+from bot.frozen import dataclass
+from bot.state.tables import FeatureTable, prefer_new_item_row
+from bot.vocabulary import IssueId, TextId
+
+
+@dataclass(frozen=True, slots=True)
+class StoredFile:
+    """The text of the file that a master issue was made from."""
+
+    version: str
+    """The file's digest, as in the issue's mark."""
+    text: TextId
+
+
+@dataclass(frozen=True, slots=True)
+class PlanVersion:
+    """The stored texts from which one version of a plan's whole text is built."""
+
+    description: TextId | None
+    file: StoredFile | None = None
+
+    @property
+    def texts(self) -> tuple[TextId, ...]:
+        return tuple(filter(None, (self.description, self.file.text if self.file else None)))
+
+
+@dataclass(frozen=True, slots=True)
+class FiledPassages:
+    """The passages that an issue was filed for, in the version of ``plan`` whose split was approved."""
+
+    plan: IssueId
+    version: PlanVersion
+    passages: tuple[Passage, ...]
+
+
+STORED_FILES = FeatureTable("plan-texts", IssueId, StoredFile)
+"""The file of each master issue whose description shortens or escapes it."""
+FILED_PASSAGES = FeatureTable("filed-passages", IssueId, FiledPassages, carried=prefer_new_item_row)

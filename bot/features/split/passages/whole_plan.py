@@ -1,0 +1,119 @@
+"""Builds the whole text of a plan, in which passages are counted. Pure.
+
+It is the description of the master issue, line for line. If that was made from a file, the lines that were left
+out or escaped are put back as the file has them. What people changed in the issue counts.
+"""
+
+from collections.abc import Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from difflib import SequenceMatcher
+from functools import cached_property
+from itertools import zip_longest
+
+from bot.features.split.passages.tables import STORED_FILES, PlanVersion
+from bot.orchestrator.say.audience import Audience
+from bot.record.text import TextLookup
+from bot.state.model import State
+from bot.text.hidden_text import blank_hidden_text, mark_block_quotes_in_place
+from bot.text.lazy_pattern import compile_lazily
+from bot.text.markdown.blocks import find_line_number, normalize_newlines
+from bot.text.plan.source_mark import parse_source_file_mark
+from bot.text.section import strip_sections
+from bot.vocabulary import IssueId
+
+_SHOWN = " "
+_OMITTED = "+"
+_SOURCE_FOOTER = compile_lazily(r"> .*`[0-9a-f]{7}`")
+_ESCAPES = str.maketrans("№", "#", "\\`")
+
+
+@dataclass(frozen=True)
+class WholePlan:
+    """The whole text of a plan. All line numbers count from 1."""
+
+    text: str
+    """The text with line feeds, and without hidden text, ecos's sections and the footer of a file."""
+    description: str
+    """What people wrote in the master issue. The offsets of the plan's entries refer to it."""
+    line_by_description_line: Mapping[int, int]
+    """For the number of each line of ``description``, the number of that line in ``text``."""
+
+    @cached_property
+    def lines(self) -> Sequence[str]:
+        return self.text.split("\n")
+
+    @property
+    def text_for_agents(self) -> str:
+        """The text with its block quotes marked as untrusted. Each line keeps its number."""
+        return mark_block_quotes_in_place(self.text)
+
+    def find_line_at(self, offset: int) -> int:
+        """Return the number in ``text`` of the line at ``offset`` in the description, such as an entry's start."""
+        return self.line_by_description_line[find_line_number(self.description, offset) + 1]
+
+
+def read_whole_plan(plan: IssueId, audience: Audience) -> WholePlan:
+    """Return the whole text of ``plan`` as it is now. The caller checks whether an agent may read the description."""
+    return read_plan_version(get_plan_version(plan, audience.state), audience.words)
+
+
+def get_plan_version(plan: IssueId, state: State) -> PlanVersion:
+    snapshot = state.items.get(plan)
+    return PlanVersion(snapshot.body if snapshot else None, STORED_FILES.of(state).get(plan))
+
+
+def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
+    """Return the whole text of one version of a plan. What is erased is missing from it."""
+    description = strip_sections(get_text(version.description) if version.description else None)
+    lines = blank_hidden_text(normalize_newlines(description)).split("\n")
+    numbered: Sequence[tuple[int | None, str]] = [*enumerate(lines, start=1)]
+    if mark := parse_source_file_mark(description):
+        if footers := [index for index, line in enumerate(lines) if _SOURCE_FOOTER.match(line)]:
+            lines[footers[-1]] = ""
+        file = version.file
+        stored_text = get_text(file.text) if file and file.version == mark.version else None
+        numbered = [*_restore_file_lines(lines, stored_text or "")]
+    return WholePlan(
+        text="\n".join(line for _, line in numbered).rstrip(),
+        description=description,
+        line_by_description_line={
+            origin: number for number, (origin, _) in enumerate(numbered, start=1) if origin
+        },
+    )
+
+
+def encode_file_text(text: str, shown_indices: Container[int]) -> str:
+    """Return a file's ``text`` as it is stored: a sign before each line says whether the master issue shows it."""
+    return "\n".join(
+        (_SHOWN if index in shown_indices else _OMITTED) + line
+        for index, line in enumerate(text.split("\n"))
+    )
+
+
+def decode_file_text(stored_text: str) -> str:
+    """Return the text that :func:`encode_file_text` got."""
+    return "\n".join(line[1:] for line in stored_text.split("\n"))
+
+
+def _restore_file_lines(
+    issue_lines: Sequence[str], stored_text: str
+) -> Iterator[tuple[int | None, str]]:
+    """Yield the lines of the whole text, each with its number in the issue if it is there."""
+    shown_lines = list[str]()
+    omitted_after: dict[int | None, list[str]] = {}
+    for line in filter(None, stored_text.split("\n")):
+        if line.startswith(_OMITTED):
+            omitted_after.setdefault(len(shown_lines) - 1, []).append(line[1:])
+        else:
+            shown_lines.append(line[1:])
+    file_keys, issue_keys = (
+        [line.translate(_ESCAPES).rstrip() for line in lines]
+        for lines in (shown_lines, issue_lines)
+    )
+    yield from ((None, line) for line in omitted_after.get(-1, ()))
+    for change, *ends in SequenceMatcher(None, file_keys, issue_keys).get_opcodes():
+        for in_file, in_issue in zip_longest(range(*ends[:2]), range(*ends[2:])):
+            if in_issue is not None:
+                line = shown_lines[in_file] if change == "equal" else issue_lines[in_issue]
+                yield in_issue + 1, line
+            yield from ((None, line) for line in omitted_after.get(in_file, ()))
