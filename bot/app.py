@@ -301,7 +301,11 @@ class Bot:
             self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector
         )
         self._ports = replace(self._ports, copied_upto=ledger.detect_copy())
-        self._ports = replace(self._ports, may_have_model=_may_have_model(settings))
+        self._ports = replace(
+            self._ports,
+            may_have_model=_may_have_model(settings),
+            planning_profile=settings.planning_profile,
+        )
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
         if (research := settings.research) is not None:

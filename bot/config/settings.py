@@ -34,6 +34,7 @@ from bot.config.values import (
 from bot.config.variables import (
     GITHUB_API,
     KEEP_AWAKE_VARIABLE,
+    PLANNER_VARIABLE,
     PRIVATE_KEY_PATH_VARIABLE,
     PRIVATE_KEY_VARIABLE,
     VARIABLES,
@@ -82,6 +83,8 @@ class Settings:
     of ``user``.
     """
     user: UserAuth | None = field(default=None, repr=False)
+    planning_profile: str = ""
+    """The profile whose agent plans the splits that name none."""
 
     @property
     def ledger_path(self) -> Path:
@@ -165,6 +168,7 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
+        planning_profile=variables[PLANNER_VARIABLE].casefold(),
     )
     if complete:
         settings = replace(

@@ -21,6 +21,7 @@ from bot.commands.words import CommandWord
 from bot.frozen import dataclass
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
+from bot.record.policy import AGENT_NAME_PATTERN
 from bot.text.mentions import ItemMention
 from bot.vocabulary import DraftId, Duration, Permission
 
@@ -104,6 +105,28 @@ class Split(Command):
     """The plan to split, or None for the item of the thread."""
     wish: CommandText | None = None
     """Instructions on how the model should revise the open proposal, or make the first one."""
+    agent: str = ""
+    """The profile whose agent plans. Only the operator may name one."""
+
+
+def _drop_last_option(filling: ArgumentParser) -> None:
+    """Remove the last two words, an option and its value, so that they are no part of the wish."""
+    start = filling.line.start
+    text_before_option = filling.line.words[: filling.words[-2].start - start].rstrip()
+    filling.line = CommandText(text_before_option, start, start + len(text_before_option))
+    filling.words = filling.words[:-2]
+
+
+def _parse_agent_option(filling: ArgumentParser) -> str:
+    """Take ``--agent PROFILE`` from the end of the line, and return the profile or an empty text."""
+    words = filling.words
+    if len(words) < 2 or not words[-2].option or words[-2].text.lower() != "agent":
+        return ""
+    profile = words[-1].text.lower()
+    if not AGENT_NAME_PATTERN.fullmatch(profile):
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, words[-2], "--agent <profile>")
+    _drop_last_option(filling)
+    return profile
 
 
 def _parse_split(filling: ArgumentParser) -> Split:
@@ -111,15 +134,12 @@ def _parse_split(filling: ArgumentParser) -> Split:
 
     The item stands first, or after an `--issue` at the end.
     """
+    agent = _parse_agent_option(filling)
     words = filling.words
     if len(words) > 2 and words[-2].option and words[-2].text.lower() == "issue":
         filling.at = len(words) - 1
         filling.parse_named_argument(ArgumentSlot.ISSUE, words[-2])
-        text_before_option = filling.line.words[: words[-2].start - filling.line.start].rstrip()
-        filling.line = CommandText(
-            text_before_option, filling.line.start, filling.line.start + len(text_before_option)
-        )
-        filling.words = words[:-2]
+        _drop_last_option(filling)
         filling.at = 0
     elif words and words[0].text.lower() == "issue":
         filling.at = 1
@@ -136,12 +156,13 @@ def _parse_split(filling: ArgumentParser) -> Split:
     if rest and rest[0].option:
         suggestion = suggest_similar_word(rest[0].text, ("issue",))
         raise filling.build_error(MistakeKind.UNKNOWN_OPTION, rest[0], suggestion)
-    return Split(filled.issue or filled.target, filling.consume_rest_of_line())
+    return Split(filled.issue or filled.target, filling.consume_rest_of_line(), agent)
 
 
 def _format_split_arguments(command: Split) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
-    return (*issue, *format_remark_argument(command.wish))
+    agent = ("--agent", command.agent) if command.agent else ()
+    return (*issue, *format_remark_argument(command.wish), *agent)
 
 
 SPLIT_SPEC = CommandSpec(

@@ -105,6 +105,8 @@ class DraftAsked(Fact):
     """What the person asks of a split: a span of a comment, or the words typed on the terminal."""
     revises: DraftId | None = None
     """The proposal that the wish is about. It stays open until this draft is proposed."""
+    agent: str = ""
+    """The profile that the operator chose as the planner of a split, or ``none``. It is empty for the usual planner."""
 
 
 @kind("crew-answered")

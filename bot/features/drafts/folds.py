@@ -71,6 +71,7 @@ def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instan
         domain=fact.domain,
         wish=fact.wish,
         revises=fact.revises,
+        agent=fact.agent,
     )
     OPEN_DRAFTS.put(branch, fact.draft, draft, index)
 

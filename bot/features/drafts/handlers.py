@@ -94,7 +94,9 @@ def handle_docs(
     speaker: Speaker,
     situation: Situation,
     domain: Span | str = "",
+    *,
     wish: Span | str = "",
+    agent: str = "",
 ) -> CommandAnswer:
     """Handle `/ecos docs`: request a draft, stop the updates of a section, or turn the ticking of boxes on or off."""
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
@@ -137,6 +139,8 @@ def handle_docs(
         new_id = make_draft_id(f"{situation.cause}/{command.purpose}", item)
     if command.purpose is DraftPurpose.BIBLIOGRAPHY:
         open_ids = []  # Open bibliographies stay until the new one is known to differ.
+    if wish and open_ids:
+        agent = agent or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].agent
     revised_id = None
     if wish and open_ids and not is_draft_stale(open_ids[-1], situation):
         revised_id = open_ids.pop()
@@ -152,6 +156,7 @@ def handle_docs(
         domain=domain,
         wish=wish,
         revises=revised_id,
+        agent=agent,
     )
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)

@@ -72,6 +72,7 @@ class Draft:
     """The last edit of each person who edited the proposal."""
     wish: Span | str = ""
     revises: DraftId | None = None
+    agent: str = ""
 
     @property
     def is_master_issue_update(self) -> bool:

@@ -4,8 +4,9 @@ from bot.commands.arguments import ArgumentSlot
 from bot.features.drafts.commands import Docs, Split
 from bot.features.drafts.handlers import handle_docs, locate_remark
 from bot.features.drafts.needs import list_other_target_repos
-from bot.features.split.texts import SplitNotBegun
+from bot.features.split.texts import AgentNeedsTerminal, SplitNotBegun
 from bot.orchestrator.inputs.command_answer import (
+    OPERATOR,
     CommandAnswer,
     CommandHandler,
     CommandSubject,
@@ -27,8 +28,12 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
     snapshot = situation.known.items[item]
     if (snapshot.kind, snapshot.state) != (ItemKind.ISSUE, ItemState.OPEN):
         return CommandAnswer(SplitNotBegun())
+    if command.agent and speaker.provenance.by != OPERATOR:
+        return CommandAnswer(AgentNeedsTerminal())
     wish = locate_remark(command.wish, speaker)
-    return handle_docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish)
+    return handle_docs(
+        Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish, agent=command.agent
+    )
 
 
 def _describe_split_subject(command: Split) -> CommandSubject:

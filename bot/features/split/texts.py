@@ -48,6 +48,13 @@ class SplitRefused(Message):
     mistakes: tuple[SplitMistake, ...]
 
 
+@kind("split-agent-needs-terminal")
+class AgentNeedsTerminal(Message):
+    """Says that only the operator chooses the agent that plans."""
+
+    failed: ClassVar[bool] = True
+
+
 @kind("split-not-begun")
 class SplitNotBegun(Message):
     """Says that the item cannot be split, since it is not an open issue."""
@@ -175,6 +182,9 @@ def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
 
 
 MESSAGE_RENDERERS = (
+    MessageRenderer(
+        AgentNeedsTerminal, lambda _, audience: TEXTS[audience.language].agent_needs_terminal()
+    ),
     MessageRenderer(SplitRefused, _render_split_refused),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
     MessageRenderer(

@@ -65,3 +65,5 @@ class Ports:
     """The last entry that ``history`` has from a backup or another copy."""
     may_have_model: bool = False
     """Whether ``crews`` has a language model, or leaves its jobs to workers, which have their own settings."""
+    planning_profile: str = ""
+    """The profile whose agent plans the splits that name none."""
