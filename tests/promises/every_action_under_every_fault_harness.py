@@ -17,6 +17,7 @@ from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
 from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
 from bot.features.drafts.proposal_closing import CloseProposal
+from bot.features.drafts.proposal_editing import EditProposal, ProposalEditPlan
 from bot.features.drafts.section import SectionWritePlan
 from bot.features.folding.write import MinimizeComment
 from bot.features.native.facts import MirrorLink
@@ -58,12 +59,21 @@ from bot.record.detail import CheckKept
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import Actor
 from bot.record.leaving import DeleteReplies
-from bot.record.link import Link
+from bot.record.link import Link, Provenance
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.text.section import hash_section_content, set_section
-from bot.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Relation, TextId
+from bot.vocabulary import (
+    CommentId,
+    DraftId,
+    Duration,
+    IssueId,
+    Language,
+    Permission,
+    Relation,
+    TextId,
+)
 from tests.github.virtual import REPOSITORY_NAME, START, TOKEN, ActionHarness
 
 TEXT, OLDER = "Links of this item", "Links as they were"
@@ -160,6 +170,13 @@ def a_closed_proposal(stage: ActionHarness) -> WriteTask:
     stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
     action = CloseProposal(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
     return stage.task(action, text="Approved.")
+
+
+def an_edited_proposal(stage: ActionHarness) -> WriteTask:
+    posted = stage.do(replace(a_reply(stage), text=set_section("", "draft", OLDER)))
+    by = Provenance(stage.me, "anna", Permission.WRITE)
+    action = EditProposal(stage.item, DraftId("1f0c7a2e"), by, TextId("old"), TextId("new"))
+    return stage.task(action, comment=posted.result.comment, plan=ProposalEditPlan(OLDER, TEXT))
 
 
 def an_ended_question(stage: ActionHarness) -> WriteTask:
@@ -420,6 +437,13 @@ CASES = {
         a_closed_proposal,
         ActionHarness.comments,
         [f"{TEXT}\n\n<sub>Approved.</sub>"],
+    ),
+    "an edited proposal": Case(
+        (EditProposal, None),
+        "PATCH",
+        an_edited_proposal,
+        ActionHarness.comments,
+        [set_section("", "draft", TEXT)],
     ),
     "an ended question": Case(
         (EndQuestion, None),

@@ -118,7 +118,7 @@ def _record_seen_marks(
         SEEN_MASTERS.drop(branch, item, index)
 
 
-def _fold_drafted(branch: State, fact: DraftTextRecorded, index: Index, now: Instant) -> None:
+def fold_draft_text(branch: State, fact: DraftTextRecorded, index: Index, now: Instant) -> None:
     """Store the text of an open draft. If a person edited it, also record that person's latest edit."""
     draft = OPEN_DRAFTS.of(branch).get(fact.draft)
     if draft is None:
@@ -284,7 +284,7 @@ FOLDS = (
     FactFold(CrewAnswered, _fold_crew_answered),
     FactFold(NotesQuoted, _fold_notes_quoted),
     FactFold(MastersNoted, _fold_masters_noted),
-    FactFold(DraftTextRecorded, _fold_drafted),
+    FactFold(DraftTextRecorded, fold_draft_text),
     FactFold(DraftApproved, _fold_draft_approved),
     FactFold(DraftEnded, _fold_draft_ended),
     FactFold(AutoUpdateStopped, _fold_auto_update_stopped),

@@ -54,7 +54,7 @@ from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
-from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, Permission
+from bot.vocabulary import DAY, FOREVER, DraftId, Duration, Instant, IssueId, Permission
 
 AUTO_UPDATE_PERMISSION = Permission.MAINTAIN
 """The permission that is needed to start or stop the automatic updates of a section."""
@@ -85,7 +85,7 @@ def locate_remark(remark: CommandText | None, speaker: Speaker) -> Span | str:
     A span is stored instead of the words, so that they are erased with the comment.
     """
     if remark is None:
-        return ""
+        return speaker.remark or ""
     return Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
 
 
@@ -202,7 +202,9 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id))
-    outcome = decide_approval(draft_id, speaker.provenance, speaker.at, situation)
+    outcome = decide_approval(
+        draft_id, speaker.provenance, speaker.at, situation, names_version=speaker.shown is not None
+    )
     if isinstance(outcome, Message):
         return CommandAnswer(outcome)
     facts, ending = outcome
@@ -229,7 +231,12 @@ def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation)
 
 
 def decide_approval(
-    draft_id: DraftId, by: Provenance, at: Instant, situation: Situation
+    draft_id: DraftId,
+    by: Provenance,
+    at: Instant,
+    situation: Situation,
+    *,
+    names_version: bool = False,
 ) -> tuple[tuple[Fact, ...], DraftEndReason | None] | Message:
     """Decide what happens when ``by`` approves a draft at the time ``at``.
 
@@ -240,7 +247,8 @@ def decide_approval(
     assert draft.body is not None, "only what is drafted is judged"
     if is_draft_stale(draft_id, situation):
         return (DraftEnded(draft_id, DraftEndReason.STALE, by),), DraftEndReason.STALE
-    if (mistake := _check_proposal_showed_draft(draft_id, at, situation)) is not None:
+    mistake = _check_proposal_showed_draft(draft_id, at, situation, names_version=names_version)
+    if mistake is not None:
         return mistake
     approved = DraftApproved(draft_id, draft.body, by, at)
     effect = get_purpose_definition(draft.purpose).effect
@@ -251,12 +259,13 @@ def decide_approval(
 
 
 def _check_proposal_showed_draft(
-    draft_id: DraftId, approved_at: Instant, situation: Situation
+    draft_id: DraftId, approved_at: Instant, situation: Situation, *, names_version: bool
 ) -> MistakeNoted | None:
     """Return the mistake that makes an approval invalid, or None if it is valid.
 
     An approval applies only to what the proposal showed at ``approved_at``. GitHub's times are whole seconds,
-    so within one second the order of an edit and an approval is unknown.
+    so within one second the order of an edit and an approval is unknown. An approval that names the current
+    version needs no clock, but only a proposal that is posted.
     """
     proposals = situation.observed.details.get_all(ProposalSeen)
     seen = next((proposal for proposal in proposals if proposal.draft == draft_id), None)
@@ -267,7 +276,11 @@ def _check_proposal_showed_draft(
     ):
         flaw = seen.flaw if seen is not None else None
         return MistakeNoted(flaw or MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
-    if approved_at < seen.since or (seen.edited and approved_at == seen.since):
+    if names_version:
+        is_too_early = seen.since == FOREVER
+    else:
+        is_too_early = approved_at < seen.since or (seen.edited and approved_at == seen.since)
+    if is_too_early:
         return MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id)
     return None if seen.flaw is None else MistakeNoted(seen.flaw, suggestion=draft_id)
 

@@ -36,6 +36,7 @@ _MANUAL_POSITION = _FIELD_POSITIONS["manual"]
 _PASSAGES_POSITION = _FIELD_POSITIONS["passages"]
 _PASSAGE = compile_lazily(r"([0-9]{1,7})(?: ?[-\u2013] ?([0-9]{1,7}))?")
 _YES = {Language.ENGLISH: "yes", Language.FRENCH: "oui"}
+_NO = {Language.ENGLISH: "no", Language.FRENCH: "non"}
 _ANSWERS = {"yes": True, "oui": True, "no": False, "non": False}
 """The values that the field ``manual`` can have."""
 
@@ -192,6 +193,69 @@ def extract_closing_sections(text: str) -> str:
         elif lines or piece.startswith("### "):
             lines.append(piece)
     return "\n".join(lines)
+
+
+def set_tick(text: str, key: str, *, ticked: bool) -> str:
+    """Return the proposal ``text`` with the box of the issue or dependency ``key`` ticked or unticked."""
+    lines = normalize_newlines(text).split("\n")
+    for number, box in _find_checklist_lines(text, key):
+        lines[number] = f"{box[0][: box.start(1)]}{'x' if ticked else ' '}{box[0][box.end(1) :]}"
+    return "\n".join(lines)
+
+
+def set_title(text: str, key: str, title: str) -> str:
+    """Return the proposal ``text`` with a new title for the issue ``key``."""
+    lines = normalize_newlines(text).split("\n")
+    for number, box in _find_checklist_lines(text, key):
+        lines[number] = f"{box[0][: box.start(2)]}{key} {format_inline_code(title)}"
+    return "\n".join(lines)
+
+
+def set_block_field(text: str, key: str, name: str, value: str, language: Language) -> str:
+    """Return the proposal ``text`` with ``value`` as the field ``name``, or the ``body``, of the issue ``key``."""
+    lines = normalize_newlines(text).split("\n")
+    is_under_key = False
+    for number, piece in _number_pieces(text):
+        if isinstance(piece, str):
+            if heading := _HEADING.match(piece):
+                key_match = _ISSUE_KEY.match(heading[1])
+                is_under_key = key_match is not None and key_match[0] == key
+        elif is_under_key:
+            head, body = _split_fields_from_body(piece)
+            if name == "body":
+                body = value
+            else:
+                head = _set_field_line(head, _FIELD_POSITIONS[name], value, language)
+            block = format_code_block("\n".join((*head, "", body)).rstrip())
+            lines[number : number + len(piece) + 2] = [block]
+            break
+    return "\n".join(lines)
+
+
+def _set_field_line(head: list[str], position: int, value: str, language: Language) -> list[str]:
+    """Return the field lines ``head`` with the field at ``position`` replaced or added."""
+    if position == _MANUAL_POSITION:
+        value = (_YES if _ANSWERS[value] else _NO)[language]
+    lines = {_FIELD_POSITIONS[line.partition(":")[0].strip().casefold()]: line for line in head}
+    lines[position] = f"{_FIELD_NAMES[language][position]}: {value}".strip()
+    return [*lines.values()]
+
+
+def _find_checklist_lines(text: str, key: str) -> Iterator[tuple[int, re.Match[str]]]:
+    """Yield the number and the match of each checklist line of the issue or dependency ``key``."""
+    for number, piece in _number_pieces(text):
+        box = _CHECKLIST_LINE.match(piece) if isinstance(piece, str) else None
+        row = box and (_ISSUE_ROW.match(box[2]) or _DEPENDENCY_ROW.match(box[2]))
+        if box and row and row[1] == key:
+            yield number, box
+
+
+def _number_pieces(text: str) -> Iterator[tuple[int, str | list[str]]]:
+    """Yield each line outside of code, and each code block, with the number of its first line, from 0."""
+    number = 0
+    for piece in _split_lines_and_code_blocks(text):
+        yield number, piece
+        number += 1 if isinstance(piece, str) else len(piece) + 2  # A block has two fences.
 
 
 def _split_lines_and_code_blocks(text: str) -> Iterator[str | list[str]]:

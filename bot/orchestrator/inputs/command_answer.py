@@ -43,6 +43,8 @@ class Speaker:
     """The version of the draft or the wait that the dashboard showed, as in ``DashboardCommandSubmitted``."""
     late: CommandsReadLate | None = None
     """What happened meanwhile, if the command is read long after it was written."""
+    remark: Span | None = None
+    """What the person typed for the command on the dashboard."""
 
     @property
     def was_answered(self) -> bool:

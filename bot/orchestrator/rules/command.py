@@ -235,6 +235,7 @@ def _handle_dashboard_command(inbound: DashboardCommandSubmitted, situation: Sit
         origin=Origin(item),
         repository=where,
         shown=inbound.shown,
+        remark=inbound.remark,
     )
     parsed_command = parse_terminal_command(
         inbound.words, name_lookup.get_thread_grammar(state, situation.observed.app, None)
