@@ -56,7 +56,7 @@ class PreflightService:
         connected_names = self._find_connected_profiles(caller, plan)
         connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
-        expects_runner = plan or profiles or _acts_as_user(state)
+        expects_runner = plan or profiles or self.machine
         if not (repos and expects_runner):
             return Preflight()
         preflight = Preflight(
