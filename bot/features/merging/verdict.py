@@ -147,11 +147,13 @@ async def _judge_pull(
         return hold
     if verdict := await _judge_pins(candidate, send):
         return verdict
-    if update := _find_update(pinned, remote_pull):
-        return await _take_turn(update, candidate, remote_pull, remote)
     checks = await fetch_pull_checks(remote_pull, remote)
-    if verdict := find_check_hold(candidate, remote_pull, checks):
-        return verdict
+    check_hold = find_check_hold(candidate, remote_pull, checks)
+    # An update would hide a failed check, if CI does not start on the new commit.
+    if (update := _find_update(pinned, remote_pull)) and (not check_hold or check_hold.is_wait):
+        return await _take_turn(update, candidate, remote_pull, remote)
+    if check_hold:
+        return check_hold
     if is_related_clear and (hold := await judge_related_pulls(candidate, is_related_clear, send)):
         return hold
     if hold := await judge_dropped_work(candidate, send):

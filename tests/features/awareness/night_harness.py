@@ -1,5 +1,6 @@
 """A random plan with a scripted runner, mishaps that can stop it, and a person who does only what the brief says."""
 
+import re
 from dataclasses import replace
 from random import Random
 
@@ -207,6 +208,8 @@ class Night(JointHarness):
             self.says("anna", issue, f"/ecos unlink gerivdb/{later}")
         elif "Remove the dependency" in text:
             self.says("anna", item, f"/ecos unlink gerivdb/{self.name(entry.signal.evidence[0])}")
+        elif dropped := re.search(r"ecos drop '(.*?)'.* or reopen the issue", text):
+            self.does(acts.ReopenIssue, "anna", dropped[1])
         elif "Close it" in text:
             self.does(acts.CloseIssue, "anna", item)
         elif "waits for your review" in text or "Fix it" in text:

@@ -7,6 +7,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.base_queue import MAX_TURN
+from bot.features.merging.testers import has_vouched_for
 from bot.features.merging.write import is_merge_under_way
 from bot.features.runs.arguments import Enroll
 from bot.features.runs.chore_arguments import ListChores
@@ -275,6 +276,7 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
     request_merge(harness, harness.plan)
 
     assert bool(harness.run(harness.request(token, ListChores(profile))).merge_tests) == has_vouched
+    assert not has_vouched_for(PROFILE, harness.id(f"WAZAA#{run_harness.NUMBER}"), harness.state)
 
 
 @pytest.mark.parametrize("wrappers", [[], [False], [True], [False, True]])
@@ -327,26 +329,32 @@ def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the
     assert harness.ask(ListChores()).merge_tests
 
 
-def test_sibling_that_moves_during_the_reads_of_the_write_is_tested_first(monkeypatch):
+@pytest.mark.parametrize("change", ["sibling", "base", "target"])
+def test_change_just_before_the_last_read_of_the_pull_request_prevents_its_merge(
+    change, monkeypatch
+):
     desk = RunnerDesk()
+    desk.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "Side", "", 901, head="side"))
     desk.merge(FIRST)
     handle_request = desk.world.handle
-    to_move = [SECOND]
+    make_change = {
+        "sibling": lambda: desk.move_base(SECOND),
+        "base": desk.move_base,
+        "target": lambda: desk.do(acts.EditIssue, FIRST, base="side"),
+    }[change]
+    before_each_read = [lambda: None, make_change]
 
-    def move_and_handle(request, now):
-        if (
-            to_move
-            and "/reviews" in request.path
-            and is_merge_under_way(desk.id(FIRST), desk.state)
-        ):
-            desk.move_base(to_move.pop())
+    def change_and_handle(request, now):
+        is_read = request.path.endswith("DevTools/pulls/900")
+        if before_each_read and is_read and is_merge_under_way(desk.id(FIRST), desk.state):
+            before_each_read.pop(0)()
         return handle_request(request, now)
 
-    monkeypatch.setattr(desk.world, "handle", move_and_handle)
+    monkeypatch.setattr(desk.world, "handle", change_and_handle)
     desk.report("passed", siblings=[SECOND])
 
-    assert (to_move, desk.list_merged()) == ([], [])
-    assert desk.find_job()
+    assert (before_each_read, desk.list_merged()) == ([], [])
+    assert bool(desk.find_job()) == (change != "target")
 
 
 def request_pulls_of_one_base(*, has_dependent=False, prepare=lambda desk: None):
@@ -407,3 +415,12 @@ def test_running_check_holds_up_the_next_of_its_base_for_a_while_and_a_missing_o
     assert "waits behind" in list_notes(desk)["DevTools#912"]
     desk.wait(MAX_TURN)
     assert desk.find_job("DevTools#912")
+
+
+def test_failed_check_of_a_queued_pull_request_holds_the_related_ones_ahead_of_it():
+    desk = request_pulls_of_one_base(
+        has_dependent=True,
+        prepare=lambda desk: desk.end_checks("DevTools#914", conclusion="failure"),
+    )
+    pass_all_tests(desk)
+    assert desk.list_merged() == []

@@ -97,11 +97,15 @@ def test_dependent_that_is_left_out_holds_the_library_only_if_it_is_broken(flaw)
     assert flaw in list_notes(desk)[FIRST]
 
 
-def test_repeated_merge_call_notices_a_new_commit_of_a_dependent():
+@pytest.mark.parametrize("change", ["commit", "review"])
+def test_repeated_merge_call_notices_a_change_of_a_dependent(change):
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     wait_for_merge_call(desk)
-    desk.do(acts.Push, THIRD)
+    if change == "commit":
+        desk.do(acts.Push, THIRD)
+    else:
+        desk.do(acts.Review, THIRD, "No", verdict="changes_requested", by="tom")
     desk.settle()
     assert desk.list_merged() == []
 

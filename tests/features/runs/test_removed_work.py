@@ -250,6 +250,19 @@ def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_descriptio
     )
 
 
+def test_library_waits_while_its_dependent_would_close_an_issue_without_work():
+    morning = Morning()
+    body = f"Part of gerivdb/{morning.plan}\n\nBlocks gerivdb/{PULL}"
+    morning.act(acts.OpenPull("anna", WAZAA, "Library", body, 300, {"library": "1"}))
+    morning.revert()
+    morning.settle()
+
+    assert len(morning.request_merge().pulls) == 2
+    morning.wait(300_000)
+
+    assert morning.is_open("WAZAA#300")
+
+
 def test_merge_waits_while_ecos_has_not_read_the_head():
     morning = Morning()
     pinned = PinnedPull(morning.id(PULL), morning.revert(), "main")
