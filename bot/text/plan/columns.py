@@ -23,6 +23,9 @@ DESCRIPTION_HEADER = compile_lazily(r"\b(?:description|contenu|content|objectif|
 STATUS_HEADER = compile_lazily(r"\b(?:status|state|statut|etat|done|fait|progress|avancement)\b")
 OWNER_HEADER = compile_lazily(r"^\W*(?:owner|assignee|who|by|responsable|qui|par)\W*$")
 REPOSITORY_HEADER = compile_lazily(r"^\W*(?:repos?|repository|depots?)\W*$")
+_ATTRIBUTE_HEADER = compile_lazily(
+    rf"\b(?:prio\w*|effort|size|taille|type|risk|risque|date)\b|{OWNER_HEADER.pattern}"
+)
 _ID_OR_SYMBOL_CELL = compile_lazily(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]?\W*|\W*\w?\W*")
 """Matches a cell that only numbers its row, such as ``EPIC-02``, or that has only a symbol."""
 
@@ -69,6 +72,14 @@ def choose_title_cells(cells: Sequence[CellWithHeader]) -> list[CellWithHeader]:
         for pattern in (TITLE_HEADER, WORK_HEADER, ARTIFACT_HEADER, DESCRIPTION_HEADER)
     )
     chosen = [next(filter(None, candidates), text_cells[0])]
+    is_only_artifact = not any(
+        find_cell_by_header(chosen, pattern)
+        for pattern in (TITLE_HEADER, WORK_HEADER, DESCRIPTION_HEADER)
+    )
+    earlier_cells = text_cells[: text_cells.index(chosen[0])]
+    names = [cell for cell in earlier_cells if not find_cell_by_header([cell], _ATTRIBUTE_HEADER)]
+    if is_only_artifact and names:  # A row's name comes before the files that it changes.
+        chosen = names[:1]
     if " " not in chosen[0].words:  # "Create", or the name of a file
         others = [cell for cell in text_cells if cell is not chosen[0]]
         candidates = (

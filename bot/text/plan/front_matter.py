@@ -9,12 +9,16 @@ from bot.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
 _FRONT_MATTER_BLOCK = compile_lazily(
-    r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,200}?)---[ \t]*\r?$",
+    r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,600}?)---[ \t]*\r?$",
     re.MULTILINE,
 )
 _FIELD = compile_lazily(r"^(?P<key>\w[\w-]*):[ \t]*(?P<value>.*(?:\n[ \t-].*)*)", re.MULTILINE)
 _YAML_SYNTAX = compile_lazily(r"^\s*(?:- |[>|][-+]?\s*$)|\s#\s.*")
 """Matches the parts of a value's line that are only syntax: a list dash, a block indicator or a comment."""
+_LIST_DASH = compile_lazily(r"^(?P<indent> *)- +", re.MULTILINE)
+_TASK_LIST_KEYS = ("todos", "todo", "tasks", "tâches", "taches")
+_TASK_TEXT_KEYS = ("content", "title", "titre", "task", "name", "text", "description")
+_TASK_NEEDS_KEYS = ("dependencies", "depends_on", "needs")
 _MAX_START_OFFSET = 1_000
 """How far into the text the front matter may begin. An issue that holds a file may first say where the file is from."""
 
@@ -35,6 +39,18 @@ class FrontMatter:
         return " ".join(self.values.get(key, ()))
 
 
+@dataclass(frozen=True, slots=True)
+class FrontMatterTask:
+    """One entry of a list of tasks in the front matter."""
+
+    span: range
+    words: str
+    id: str
+    status: str
+    needs: tuple[str, ...] | None
+    """The ids of the tasks that it waits for, or None if it does not say."""
+
+
 def read_front_matter(source: str) -> FrontMatter:
     """Read the front matter of ``source``. The result is empty if there is none."""
     opening = source.find("---", 0, _MAX_START_OFFSET)
@@ -52,3 +68,36 @@ def read_front_matter(source: str) -> FrontMatter:
         front_matter.values[key] = [row for row in rows if row not in ("", "[]", "null", "~")]
         front_matter.spans[key] = field_match.span("value")
     return front_matter
+
+
+def read_front_matter_tasks(source: str) -> list[FrontMatterTask]:
+    """Read the entries of a list such as ``todos`` or ``tasks`` in the front matter of ``source``."""
+    spans = read_front_matter(source).spans
+    start, end = next((spans[key] for key in _TASK_LIST_KEYS if key in spans), (0, 0))
+    dashes = [*_LIST_DASH.finditer(source, start, end)]
+    dashes = [dash for dash in dashes if dash["indent"] == dashes[0]["indent"]]
+    ends = [*(dash.start() - 1 for dash in dashes[1:]), end]
+    tasks = (_read_task(source, dash, stop) for dash, stop in zip(dashes, ends, strict=False))
+    return [task for task in tasks if task.words]
+
+
+def _read_task(source: str, dash: re.Match[str], end: int) -> FrontMatterTask:
+    """Read the entry of a list that begins with ``dash``. It has fields, or only words."""
+    text = re.sub(rf"\n {{0,{len(dash[0])}}}", "\n", source[dash.end() : end])
+    fields = {match["key"].lower(): _join_rows(match["value"]) for match in _FIELD.finditer(text)}
+    words = next(filter(None, map(fields.get, _TASK_TEXT_KEYS)), "")
+    needs = next((fields[key] for key in _TASK_NEEDS_KEYS if key in fields), None)
+    return FrontMatterTask(
+        span=range(dash.end(), end),
+        words=words or fields.get("id") or _join_rows(text),
+        id=fields.get("id", ""),
+        status=fields.get("status", ""),
+        needs=None if needs is None else tuple(re.findall(r"\w[\w.-]*", needs)),
+    )
+
+
+def _join_rows(value: str) -> str:
+    """Return a value of one or more rows as one line, without the quotes around it."""
+    words = " ".join(_YAML_SYNTAX.sub("", row).strip() for row in value.split("\n")).strip()
+    is_quoted = words.startswith(('"', "'")) and words.endswith(words[0])
+    return words[1:-1].replace('\\"', '"') if is_quoted else words

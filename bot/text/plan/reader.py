@@ -28,7 +28,7 @@ from bot.text.mention_roles import (
 )
 from bot.text.mentions import ItemMention
 from bot.text.plain import to_plain_line
-from bot.text.plan.front_matter import read_front_matter
+from bot.text.plan.front_matter import read_front_matter, read_front_matter_tasks
 from bot.text.plan.line_hierarchy import (
     build_line_hierarchy,
     list_lines_except_front_matter_and_html,
@@ -40,7 +40,13 @@ from bot.text.plan.nesting import (
     propagate_dependencies,
 )
 from bot.text.plan.numbering import TASK_ID, find_numbers_of_issue_numbered_headings
-from bot.text.plan.steps import DONE_STATUS, StepsAndCriteria, find_steps, is_single_task_file
+from bot.text.plan.steps import (
+    DONE_STATUS,
+    StepsAndCriteria,
+    find_steps,
+    is_done_cancelled_or_archived_status,
+    is_single_task_file,
+)
 from bot.text.plan.table import has_status_owner_or_dependency_column, read_table_rows
 from bot.text.plan.topics import (
     LABEL_LEVEL,
@@ -118,6 +124,7 @@ class OutlineReader:
                 continue
             for line in drop_prose_between_blocker_label_and_list(group, self.grammar):
                 self._add_line_to_outline(line, in_checklist=line.start in checklist_starts)
+        self._discount_lines_that_are_no_work()
         nest_by_task_numbers(self.entries)
         propagate_dependencies(self.outline)
         clear_mistaken_step_flags(self.entries)
@@ -144,19 +151,42 @@ class OutlineReader:
     def _find_steps(self) -> None:
         """Find the steps of the plan, which are work without a checkbox or an item.
 
-        In the file of a single task, the title is the only step, and it is added as an entry at once.
+        Tasks in the front matter are the only steps, and so is the title in the file of a single task. They
+        are added as entries at once.
         """
         places = build_line_hierarchy(self.lines, self.source)
         self.steps = find_steps(places)
         front_matter = read_front_matter(self.source)
-        if is_single_task_file(front_matter, places):
+        if tasks := read_front_matter_tasks(self.source):
             self.steps.work.clear()
-            words = to_plain_line(front_matter.get("title"), self.max_entry_chars)
-            entry = OutlineEntry(OutlineEntryKind.TASK, words, *front_matter.spans["title"])
-            finished = bool(DONE_STATUS.match(front_matter.get("status")))
-            self.entries.append(
-                replace(entry, counts=WhereCountsAsWork.EVERYWHERE, step=True, finished=finished)
+            self.steps.no_work.update(place.line.start for place in places)
+            for task in tasks:
+                self._add_front_matter_step(task.words, task.span, task.status)
+        elif is_single_task_file(front_matter, places):
+            self.steps.work.clear()
+            span = range(*front_matter.spans["title"])
+            self._add_front_matter_step(front_matter.get("title"), span, front_matter.get("status"))
+
+    def _add_front_matter_step(self, words: str, span: range, status: str) -> None:
+        """Add a task of the front matter as an entry, unless it is cancelled."""
+        is_done = bool(DONE_STATUS.match(status))
+        if is_done or not is_done_cancelled_or_archived_status(status):
+            entry = OutlineEntry(
+                kind=OutlineEntryKind.TASK,
+                words=to_plain_line(words, self.max_entry_chars),
+                start=span.start,
+                end=span.stop,
+                counts=WhereCountsAsWork.EVERYWHERE,
+                step=True,
+                finished=is_done,
             )
+            self.entries.append(entry)
+
+    def _discount_lines_that_are_no_work(self) -> None:
+        """Keep rules, schedules and the like from counting as work. One that stands for an item still counts."""
+        for index, entry in enumerate(self.entries):
+            if entry.start in self.steps.no_work and not (entry.stands or entry.unknown):
+                self.entries[index] = replace(entry, counts=WhereCountsAsWork.NOWHERE, goal=False)
 
     def _mark_entry_if_plan_step(self, index: int | None) -> None:
         """Mark the entry at ``index`` as a step, if its line is one of the plan's steps and is not struck through."""

@@ -14,6 +14,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
 from bot.text.plan.line_hierarchy import LineWithAncestors
+from bot.text.plan.no_work import find_rules, find_schedules
 from bot.text.plan.numbering import PHASE_NAME
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import normalize_words
@@ -43,7 +44,9 @@ _POSTPONED_STATUS = compile_lazily(
 )
 _LATER_TITLE = compile_lazily(
     r"(?:^\W*(?:[0-9.]+ )?|[(\[—–] ?)"
-    r"(?:postponed|deferred|on hold|later|future(?: work)?|report[ée]e?s?|plus tard)\W*$",
+    r"(?:postponed|deferred|on hold|later|report[ée]e?s?|plus tard|post.mvp"
+    r"|future(?: (?:work|enhancements|improvements|features|ideas|considerations))?"
+    r"|(?:am[ée]liorations|[ée]volutions) futures)\W*(?:\([^()]*\))?$",
     re.IGNORECASE,
 )
 _MANUAL_WORDS = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
@@ -106,10 +109,27 @@ class StepsAndCriteria:
     """For the start offset of each step, whether the step is finished."""
     criteria: dict[int, bool] = field(default_factory=dict)
     """For the start offset of each criterion that has a mark in place of a checkbox, whether it is met."""
+    no_work: set[int] = field(default_factory=set)
+    """The start offsets of the rules and schedules beside the work. They do not count, even with a checkbox."""
 
 
 def find_steps(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
-    """Find the steps among the lines of a plan, and the criteria that have a mark in place of a checkbox."""
+    """Find the steps among the lines of a plan, and the criteria that have a mark in place of a checkbox.
+
+    Rules and schedules are passed over, unless the plan lists its work nowhere else.
+    """
+    rules = find_rules(places)
+    for passed_over in filter(None, (rules | find_schedules(places), rules)):
+        others = [place for place in places if place not in passed_over]
+        steps = _find_steps_among(others)
+        has_boxes = any(place.has_box and place.topic not in _NON_WORK_TOPICS for place in others)
+        if steps.work or has_boxes:
+            steps.no_work.update(place.line.start for place in passed_over)
+            return steps
+    return _find_steps_among(places)
+
+
+def _find_steps_among(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
     marked = _find_lines_with_status_symbol(places)
     criteria = [place for place in marked if place.topic is HeadingTopic.CRITERIA]
     boxes = [place for place in places if place.has_box and place.topic not in _NON_WORK_TOPICS]
@@ -128,11 +148,11 @@ def find_steps(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
         place
         for place in steps
         if not read_phase_name(place) or read_phase_name(place) not in detailed_phases
-        if not _is_cancelled_or_struck_through(place)
+        if not is_cancelled_or_struck_through(place)
     ]
     return StepsAndCriteria(
-        work={place.line.start: _is_finished(place) for place in steps},
-        criteria={place.line.start: _is_finished(place) for place in criteria},
+        work={place.line.start: is_finished(place) for place in steps},
+        criteria={place.line.start: is_finished(place) for place in criteria},
     )
 
 
@@ -149,7 +169,7 @@ def may_have_steps(source: str) -> bool:
     does not parse the Markdown.
     """
     if _OPEN_MARK.search(source) or re.search(
-        r"^(?:\[[xX]\] |title:)|\|\s*:?-", source, re.MULTILINE
+        r"^(?:\[[xX]\] |title:|todos?:|tasks:|t[âa]ches:)|\|\s*:?-", source, re.MULTILINE
     ):
         return True
     titles = re.findall(
@@ -190,8 +210,8 @@ def _find_lines_with_status_symbol(places: Sequence[LineWithAncestors]) -> list[
 def _choose_steps_among_unmarked_lines(
     places: Sequence[LineWithAncestors], work: Sequence[LineWithAncestors]
 ) -> list[LineWithAncestors]:
-    """Choose the steps among the unmarked lines: numbered entries if there are any, and otherwise other
-    entries or headings.
+    """Choose the steps among the unmarked lines: the headings of tasks, or else numbered entries, or else other
+    entries or the headings of phases.
 
     ``work`` holds the lines that are clearly work already.
     """
@@ -220,16 +240,6 @@ def _choose_steps_among_unmarked_lines(
             )
         ]
         return chosen + _find_entries_of_phases_without_work(entries, [*work, *chosen])
-    if numbered:
-        sections_with_work = {outer for place in numbered for outer in place.above}
-        return numbered + [
-            place
-            for place in entries
-            if any(
-                read_phase_name(title) and title not in sections_with_work
-                for title in place.enclosing_titles[:1]
-            )
-        ]
     headings = [
         place
         for place in places
@@ -243,6 +253,16 @@ def _choose_steps_among_unmarked_lines(
     tasks = [place for place in headings if _TASK_HEADING.match(place.line.text)]
     if len(tasks) > 1:
         return tasks
+    if numbered:
+        sections_with_work = {outer for place in numbered for outer in place.above}
+        return numbered + [
+            place
+            for place in entries
+            if any(
+                read_phase_name(title) and title not in sections_with_work
+                for title in place.enclosing_titles[:1]
+            )
+        ]
     phases = [place for place in headings if read_phase_name(place)]
     return entries or (phases if len(phases) > 1 else [])
 
@@ -309,7 +329,7 @@ def _is_under_title_that_announces_steps(
             return False
         if _may_introduce_bug_reproduction_steps(title, is_bug_report=is_bug_report):
             continue
-        if (verdict := _announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
+        if (verdict := announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
             return verdict
     return False
 
@@ -327,7 +347,7 @@ def _may_introduce_bug_reproduction_steps(title: LineWithAncestors, *, is_bug_re
 
 
 @lru_cache(maxsize=64)
-def _announces_steps(title: str) -> bool | None:
+def announces_steps(title: str) -> bool | None:
     """Return whether ``title`` announces a list of steps, or None if it does not say."""
     topic = classify_heading(title)
     if topic is HeadingTopic.WORK:
@@ -391,21 +411,21 @@ def _read_status(place: LineWithAncestors) -> str:
     return cell.line.text if cell else next(iter(place.statuses), "")
 
 
-def _is_cancelled_or_struck_through(place: LineWithAncestors) -> bool:
+def is_cancelled_or_struck_through(place: LineWithAncestors) -> bool:
     """Return whether ``place`` or its phase has a status such as "Cancelled", or it is an unfinished row that
     is struck through.
     """
     task_cell = columns.find_cell_by_header(
         place.cells, columns.TITLE_HEADER
     ) or columns.find_cell_by_header(place.cells, columns.WORK_HEADER)
-    is_struck = task_cell is not None and task_cell.is_struck and not _is_finished(place)
+    is_struck = task_cell is not None and task_cell.is_struck and not is_finished(place)
     phases = (outer for outer in place.above if outer.level != 1)
     statuses = map(_read_status, (place, *phases))
     return is_struck or any(map(_DROPPED_STATUS.match, statuses))
 
 
 def _is_uncancelled_work_row(place: LineWithAncestors) -> bool:
-    return _is_in_table_of_work(place) and not _is_cancelled_or_struck_through(place)
+    return _is_in_table_of_work(place) and not is_cancelled_or_struck_through(place)
 
 
 def _is_in_table_of_work(place: LineWithAncestors) -> bool:
@@ -437,7 +457,7 @@ def _is_in_table_of_work(place: LineWithAncestors) -> bool:
     return is_tracked and bool(names_work or lists_plans) and not _NON_STEP_TITLE.search(words)
 
 
-def _is_finished(place: LineWithAncestors) -> bool:
+def is_finished(place: LineWithAncestors) -> bool:
     """Return whether a step is finished.
 
     The step's own status or mark decides. Without either, a heading such as "Phase 1 (done)" does.
