@@ -21,6 +21,21 @@ specs/004-wish-list/tasks.md
 apps/web/.kiro/specs/opening-hours/tasks.md
 openspec/changes/add-stock-alerts/tasks.md
 backlog/tasks/shop-7.2 - Print-a-packing-slip.md
+.kilo/plans/1770000000000-calm-heron.md
+apps/web/.kilocode/plans/gift-cards.md
+.claude/plans/gift-cards.md
+.cursor/plans/order_summary_0b12c3d4.plan.md
+docs/plans/2026-03-02-search-index.md
+docs/plans/returns/plan.md
+docs/superpowers/plans/2026-03-02-email-template.md
+docs/stories/1.2.story.md
+docs/stories/epic-2/story-2.1-refunds.md
+_bmad-output/implementation-artifacts/3-1-order-summary.md
+_bmad-output/implementation-artifacts/tech-spec-refunds.md
+.planning/ROADMAP.md
+.planning/phases/02-cart/02-01-PLAN.md
+TODO.md
+PLAN.md
 """
 OTHERS = """
 README.md
@@ -49,6 +64,25 @@ tests/fixtures/specs/001-sample/tasks.md
 node_modules/lib/ROADMAP.md
 docs/epic-games-login.md
 src/intents/greeting.md
+specs/004-wish-list/plan.md
+.kilo/plans/README.md
+.cursor/plans/archive/cart_0b12c3d4.plan.md
+docs/plans/000-plan-template.md
+docs/plans/feature-template.md
+docs/plans/2026-03-02-cart-design.md
+docs/plans/2026-03-02-cart-summary.md
+docs/plans/research/carriers.md
+docs/plans/completed/2026-01-05-cart.md
+docs/superpowers/specs/2026-03-02-cart-design.md
+docs/stories/1.2.validation-report.md
+docs/stories/how-we-began.md
+_bmad-output/implementation-artifacts/epic-1-retro-2026-03-02.md
+.planning/STATE.md
+.planning/research/STACK.md
+.planning/phases/02-cart/02-01-SUMMARY.md
+.planning/phases/02-cart/02-RESEARCH.md
+.claude/commands/todo.md
+site/pricing/plans/premium.md
 PRD/clear\x1b[2J.md
 """
 

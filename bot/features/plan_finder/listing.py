@@ -11,7 +11,7 @@ from bot.orchestrator.sync.survey import Send
 from bot.record.payload import Received
 from bot.record.text import Place, Text, make_salted_text
 from bot.state.model import Repository
-from bot.text.plan.paths import is_plan_path
+from bot.text.plan.paths import PLAN_PATHS_VERSION, is_plan_path
 from bot.vocabulary import Instant, IssueId, RepoId
 
 MAX_PLAN_FILES = 200
@@ -24,13 +24,24 @@ def is_file_list_current(repo: RepoId, pushed_at: Instant, context: WorkerContex
     stored = FILE_LISTS.of(context.state).get(repo)
     if stored is None or stored.pushed_at != pushed_at or stored.gap is ListGapReason.REFUSED:
         return False
+    if not _is_listed_by_current_rules(repo, context):
+        return False
     return stored.paths is None or context.words(stored.paths) is not None
+
+
+def _is_listed_by_current_rules(repo: RepoId, context: WorkerContext) -> bool:
+    return bool(context.history.find_entries_by_key(_format_first_cause(repo)))
+
+
+def _format_first_cause(repo: RepoId) -> str:
+    """Return the cause under which the first list of ``repo`` by today's rules for paths is logged."""
+    return f"plan-files:{repo}:v{PLAN_PATHS_VERSION}"
 
 
 async def update_file_list(
     repo: RepoId, pushed_at: Instant, context: WorkerContext, send: Send, salt: bytes
 ) -> None:
-    """Fetch the plan files of ``repo`` with one request, and log them if they differ from the state. Raises Outage."""
+    """Fetch the plan files of ``repo`` with one request, and log them if they are new. Raises Outage."""
     paths, gap = await _fetch_plan_paths(context.state.repositories[repo], send)
     stored = FILE_LISTS.of(context.state).get(repo)
     texts: tuple[Text, ...] = ()
@@ -42,8 +53,11 @@ async def update_file_list(
         text = make_salted_text(json.dumps(paths, ensure_ascii=False), salt, Place(repo))
         files = FileList(pushed_at, text.id, gap)
         texts = (text,)
-    if files != stored:
-        cause = f"plan-files:{repo}:{context.state.applied}"
+    is_first = not _is_listed_by_current_rules(repo, context)
+    if is_first or files != stored:
+        cause = (
+            _format_first_cause(repo) if is_first else f"plan-files:{repo}:{context.state.applied}"
+        )
         await context.propose(Received(PlanFilesListed(IssueId(repo, 0), files)), cause, texts)
         await context.wait_for_decision(cause)
 

@@ -4,19 +4,37 @@ import re
 
 from bot.text.lazy_pattern import compile_lazily
 
+PLAN_PATHS_VERSION = 2
+"""The version of these rules. Raise it when they change, so that each repository's files are listed again."""
+
 _PLANNING_TOOL_PATH = compile_lazily(
     r"(?P<above>(?:[^/]+/)*?)(?:"
     r"specs/[0-9][^/]*/tasks\.md"  # spec-kit
     r"|\.kiro/specs/[^/]+/tasks\.md"
     r"|openspec/changes/[^/]+/tasks\.md"
     r"|\.?backlog/tasks/[^/]+ - [^/]+\.md"
+    r"|\.cursor/plans/[^/]+\.plan\.md"
+    r"|\.planning/(?:phases|quick)/[^/]+/(?:[^/]+-)?PLAN\.md"  # GSD
     r")"
 )
-_PLAN_FOLDER = compile_lazily(
-    r"(?:docs?/)?(?:prds?|prd-moc|moc|epics?|intents?|roadmaps?)/", re.IGNORECASE
+_AGENT_FOLDER_PATH = compile_lazily(
+    r"(?:[^/]+/)*?(?:"
+    r"(?:\.[^/]+|docs?|docs?/superpowers)/plans/(?P<plan>.+)"
+    r"|(?:docs?/stories|_bmad-output/implementation-artifacts)/(?P<story>.+)"
+    r")\.md",
+    re.IGNORECASE,
+)
+"""Matches a file in a folder where agents save plans under any name, together with notes about them."""
+_STORY_NAME = compile_lazily(
+    r"(?:[a-z]+[-_. ]?)?[0-9]|(?:story|(?:tech-)?spec)[-_. ]|.*\.story$", re.IGNORECASE
+)
+_PLAN_PLACE = compile_lazily(
+    r"(?:docs?/)?(?:prds?|prd-moc|moc|epics?|intents?|roadmaps?)/|(?:docs?/)?(?:todo|plan)\.md$",
+    re.IGNORECASE,
 )
 _PLAN_NAME = compile_lazily(
     r"(?i:prd(?:[-_ ].*)?|epic[-_ ]?[0-9].*|roadmap)"
+    r"|PLAN|TODO"
     r"|(?:EPIC|MOC|INTENT|ROADMAP)[-_ ].*"
     r"|.*-MASTER"
 )
@@ -33,6 +51,17 @@ _PLAN_KIND_WORDS = frozenset(
 _NON_PLAN_WORDS = frozenset(
     ("index", "readme", "template", "modele", "modèle", "adr", "archive", "archived")
 )
+_NOTE_WORDS = frozenset(
+    (
+        *("research", "notes", "findings", "feedback", "retro", "retrospective", "handoff"),
+        *("summary", "summaries", "design", "report", "reports", "review", "reviews"),
+    )
+)
+"""The last words of the names of files and folders that accompany a plan."""
+_FINISHED_FOLDERS = frozenset(("done", "completed"))
+_GENERIC_WORDS = _NON_PLAN_WORDS | _NOTE_WORDS | {"agents", "claude", "context", "status"}
+"""Words that name no plan if they are all that a file's name says."""
+_FILLER_WORDS = frozenset(("plan", "story", "code", "validation", "implementation", "completion"))
 
 
 def is_plan_path(path: str) -> bool:
@@ -45,9 +74,15 @@ def is_plan_path(path: str) -> bool:
         return not _has_excluded_folder(tool_match["above"])
     folders, _, name = path.rpartition("/")
     stem = name[: -len(".md")]
-    if _has_excluded_folder(folders) or _is_non_plan_file_name(stem):
+    if _has_excluded_folder(folders):
         return False
-    return bool(_PLAN_FOLDER.match(path) or _PLAN_NAME.fullmatch(stem))
+    if agent_match := _AGENT_FOLDER_PATH.fullmatch(path):
+        return _is_plan_in_agent_folder(
+            agent_match["plan"] or agent_match["story"], is_story=bool(agent_match["story"])
+        )
+    if _is_non_plan_file_name(stem):
+        return False
+    return bool(_PLAN_PLACE.match(path) or _PLAN_NAME.fullmatch(stem))
 
 
 def is_archived_path(path: str) -> bool:
@@ -58,13 +93,39 @@ def _has_excluded_folder(folders: str) -> bool:
     return any(_EXCLUDED_FOLDER.fullmatch(folder) for folder in folders.split("/"))
 
 
+def _is_plan_in_agent_folder(inner_path: str, *, is_story: bool) -> bool:
+    """Return whether a file is a plan or story, by its path within the agent's folder and without ``.md``."""
+    *folders, stem = inner_path.split("/")
+    if any(folder.casefold() in _FINISHED_FOLDERS or _names_note(folder) for folder in folders):
+        return False
+    subject = set(_list_words(stem)) - _FILLER_WORDS
+    if subject and subject <= _GENERIC_WORDS:
+        return False
+    # After a date or a number comes the subject, which may well be a search index or an email template.
+    is_numbered = stem[:1].isdigit()
+    if not is_numbered and _is_non_plan_file_name(stem):
+        return False
+    if is_story and not (_STORY_NAME.match(stem) or _PLAN_NAME.fullmatch(stem)):
+        return False
+    return (is_story and is_numbered) or not _names_note(stem)
+
+
+def _names_note(name: str) -> bool:
+    """Return whether a file or folder is named like research, a summary or another note about a plan."""
+    words = _list_words(name)
+    return words[:1] == ["research"] or not _NOTE_WORDS.isdisjoint(words[-1:])
+
+
+def _list_words(name: str) -> list[str]:
+    return re.findall(r"[^\W\d_]+", name.casefold())
+
+
 def _is_non_plan_file_name(stem: str) -> bool:
     """Return whether a file's name says that it is not a plan, but for example an index or a template.
 
     ``PRD-000-index`` says so, while ``PRD-012-search-index`` is a plan about an index.
     """
-    words = re.findall(r"[^\W\d_]+", stem.casefold())
-    subject = [word for word in words if word not in _PLAN_KIND_WORDS]
+    subject = [word for word in _list_words(stem) if word not in _PLAN_KIND_WORDS]
     if not subject:
         return False
     if _NUMBERED_PLAN.match(stem):

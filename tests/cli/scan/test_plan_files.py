@@ -112,3 +112,17 @@ def test_scan_warns_about_truncated_plan_file_list_and_still_lists_other_reposit
 def test_a_split_after_a_scan_says_to_start_the_bot(run, hub):
     run.scan("octo/lib")
     assert "`ecos up`" in expect_error_line(run("split", "octo/lib:plan.md", "--yes"), 1)
+
+
+@long
+def test_scan_after_upgrade_lists_files_once_more_without_a_push(run, hub, monkeypatch):
+    write(hub, LIB, ".kilo/plans/cart.md")
+    with monkeypatch.context() as earlier:
+        earlier.setattr(listing, "PLAN_PATHS_VERSION", 1)
+        earlier.setattr(listing, "is_plan_path", lambda _: False)
+        assert run.scan("octo")["plan_files"] == []
+
+    assert [file["path"] for file in run.scan("octo")["plan_files"]] == [".kilo/plans/cart.md"]
+    hub.take_request_paths()
+    run.scan("octo")
+    assert list_asked_trees(hub) == []
