@@ -74,7 +74,7 @@ _TOPIC_PATTERNS = (
         HeadingTopic.EXCLUDED,
         _compile_whole_word_alternatives(
             r"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
-            ^\W*(requires|needs|blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
+            ^\W*(requires|needs|(un)?blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
             not (in scope|planned|included), wont (do|fix), ^\W*dependances?\W*$, prerequis, prealables?,
             bloquee? par, hors (du )?perimetre, non objectifs?, hors scope, ^\W*(out|excluded|exclus)\W*$,
             ^\W*(related|similar)( issues| prs| work)?\W*$, see also, voir aussi, connexes?"""

@@ -205,3 +205,62 @@ def test_do_this_after_issue_instruction_is_parsed_as_dependency(text):
 )
 def test_description_of_what_happens_after_an_issue_is_not_parsed_as_dependency(text):
     assert summarize_links(text) != summarize_links("Depends on #1.")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Phase 2 of the shipping epic (#1) that is due in May.",
+        "Phase 2 of the shipping epic (#1) focused on rates.",
+        "Phase 2 of the epic (#1) (rates) covering parcels.",
+        "Phase 2 of the epic (#1) — #1 has the design.",
+        "Part of the #1 shipping epic for the shop.",
+        "Part of #1 phase 2.",
+        "This is part of #1 by adding rates.",
+        "Tracked in epic #1 together with the rates.",
+        "Sub-issue of #1 found during review.",
+        "Parent epic: Shipping (#1) for the shop",
+        "Parent issue #1 has the details.",
+        "Epic: #1 Phase 2",
+        "Phase 2 of the epic (#1, shipping).",
+        "Related: #1 (parent epic for shipping)",
+        "Sous-tâche de #1 à faire en mai.",
+        "Phase 2 de l'épopée Livraison (#1) qui ajoute les tarifs.",
+    ],
+)
+def test_parent_is_read_when_sentence_goes_on_after_its_number(text):
+    assert summarize_links(text) == "part-of #1"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Phase 2 of the epic (#1) introduced a crash.",
+        "Phase 2 of the epic (#1) (rates) on Windows doesn't work.",
+        "Part of the #1 long design discussion.",
+        "Part of #1 phase 2 was merged.",
+        "La phase 2 de l'épopée (#1) a cassé le panier.",
+    ],
+)
+def test_sentence_about_another_piece_of_an_epic_states_no_parent(text):
+    assert summarize_links(text) != "part-of #1"
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("## Blocks\n- Epic #2: Billing", "#2 depends-on"),
+        ("**Blocks:**\n- [ ] Tracking issue #2", "#2 depends-on"),
+        ("## Bloque\nÉpopée #2", "#2 depends-on"),
+        ("## Blocks\n- Billing epic (#2)", "#2 depends-on"),
+        ("## Blocks\n- Epic #2 (billing), Epic #3", "#2 depends-on, #3 depends-on"),
+        ("| Blocks | Depends on |\n|-|-|\n| Epic #2 | Epic #3 |", "#2 depends-on, depends-on #3"),
+        ("## Blocked by\n- Epic #2", "depends-on #2"),
+        ("## Sub-issues\n- Epic #2", "#2 part-of"),
+        ("## Dependencies\n- Epic #2 (parent)", "part-of #2"),
+        ("## Blocks\n- #3\n\nEpic: #2", "#3 depends-on, part-of #2"),
+        ("Depends on #3; Epic #2", "depends-on #3, part-of #2"),
+    ],
+)
+def test_epic_in_a_labelled_list_has_the_relation_of_the_list(text, expected):
+    assert summarize_links(text) == expected

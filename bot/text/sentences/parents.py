@@ -1,6 +1,7 @@
 """Reads the plain ways to name a parent: ``Phase 2 of the shipping epic (#1)``, ``Related: #1 (parent)``.
 
-The parent may have any name here, so the sentence must say nothing else before it, and no verb may follow it.
+The parent may have any name here, so the sentence must say nothing else before it. It may go on after the parent,
+unless it then says something about that piece of work, as in ``Phase 2 of the epic (#1) is late``.
 Patterns are matched against folded words, each with a blank after it.
 """
 
@@ -83,19 +84,40 @@ the like.
 """
 _PARENT = (
     rf"(?:(?:{_NAME_WORD}{{0,5}}{_PLAN_NOUN}{_NAME_WORD}{{0,4}}[,:]? ?|(?:issue|ticket|chantier) )?{ITEM} "
-    rf"|{_NAME_WORD}{{1,7}}\( (?:{_PLAN_NOUN}|issue |ticket |see |voir )?{ITEM} \) "
+    rf"|{_NAME_WORD}{{1,7}}\( (?:{_PLAN_NOUN}|issue |ticket |see |voir )?{ITEM} (?:[,:—–-] [^()]*)?\) "
     rf"|the {ITEM} {_NAME_WORD}{{1,4}})"
 )
 _STATEMENT_END = rf"(?:$|[,:/—–-] (?!{ITEM})|(?:and|et) |\( [^()]*(?:$|\) (?!\w)))"
-_PARENT_SENTENCE = compile_lazily(rf"{_SUBJECT}{_PIECE_OF_PHRASE}{_PARENT}{_STATEMENT_END}")
+_CLAUSE_OPENER = r"(?:and|but|so|to|that|which|whose|where|when|once|since|because|et|mais|pour|qui|que?|dont|ou) "
+_PREPOSITION = r"(?:of|on|in|at|by|to|for|from|with|during|while|after|out) "
+_FINITE_VERB = (
+    r"(?:is|are|was|were|has|have|had|will|would|can|cannot|could|should|may|might|must|does|did|\w+n t"
+    r"|seems?|looks|needs|remains|went|came|got|merged|shipped|landed|fails|failed|breaks|broke|crashes|hangs"
+    r"|ne?|est|sont|etait|ont|sera|reste|echoue|plante) "
+)
+_PREDICATE = (
+    rf"(?:\( [^()]*\) )?(?:(?:(?!{_CLAUSE_OPENER})\w+ )*{_FINITE_VERB}"
+    rf"|(?:\w+ed|found|made|left) (?!{_PREPOSITION})|a (?!\w+(?:er|ir|re) ))"
+)
+"""The pattern for words after an item that make the words before it the subject of the sentence."""
+_TALK_ABOUT_ITEM = (
+    rf"(?:(?!{_PREPOSITION}|\w+ing ){_NAME_WORD})*(?:review|discussion|thread|comments?) "
+)
+_PARENT_SENTENCE = compile_lazily(
+    rf"{_SUBJECT}(?:{_PIECE_OF_PHRASE}{_PARENT}(?:{_STATEMENT_END}|(?!{_PREDICATE}|{_TALK_ABOUT_ITEM}))"
+    rf"|(?:(?:part of|partie de) (?:epic |issue )?|{_PLAN_NOUN}: ){ITEM} "
+    rf"(?={_WORK_PIECE_NOUN}|of |by )(?!{_PREDICATE})"
+    rf"|parente? (?:epic |issue )?(?:: )?{ITEM} (?!was |etait ))"
+)
 _CHILDREN_SENTENCE = compile_lazily(
     rf"{_SUBJECT}(?:(?:ticket|issue|epic|epopee) )?parente? (?:(?:issue|ticket|epic|task) )?"
-    rf"(?:{_OF}|des |for )(?:: |issues? |tickets? )?{ITEM} {_STATEMENT_END}"
+    rf"(?:{_OF}|des |for )(?:: |issues? |tickets? )?{ITEM} (?:{_STATEMENT_END}|which |qui )"
 )
 _QUOTED_NAME = compile_lazily(r'["“«] [^"”»\t]* ["”»]|\x01')
 """Matches a name in quotation marks or in inline code, which counts as one word."""
 _PARENT_MARK = compile_lazily(
-    r" ?\((?:the |ticket |issue )?(?:parente?|master issue)(?: issue| epic| ticket)?(?:\)|[,:;]| [—–-] )",
+    r" ?\((?:the |ticket |issue )?(?:parente?|master issue)(?: issue| epic| ticket)?"
+    r"(?:\)|[,:;]| [—–-] | (?:for|pour) [^#()]*\))",
     re.IGNORECASE,
 )
 _CITATION_WORDS = (

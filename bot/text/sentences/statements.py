@@ -34,6 +34,16 @@ _SHARED_STATEMENT_SEPARATOR = compile_lazily(
     re.IGNORECASE,
 )
 """Matches what may stand between two lists that share a statement, as in ``#3 for the server and #4 for the app``."""
+_KIND_OF_WORK = compile_lazily(
+    r"(?:the |l )?(?:epic|epique|epopee|story|feature|(?:umbrella|master|tracking) (?:issue|ticket|epic)"
+    r"|(?:sub ?|sous )?(?:issue|task|tache|ticket))s?"
+)
+"""Matches the words before an entry's item if they only say what kind of item it is."""
+_EPIC_WORDS = make_word_set("epic epique epopee")
+_NEXT_EPIC_SEPARATOR = compile_lazily(
+    r"(?: ?\([^()]{1,60}\))?(?:[,;]|,? (?:and|et|&)) (?:epic|[ée]pop[ée]e) ", re.IGNORECASE
+)
+"""Matches what stands between the items of ``Epic #2 (billing), Epic #3``."""
 _OPTIONAL_REMARK = compile_lazily(
     r"\s?(?:[(—–:,-] ?|is )(?:optional|optionnel|facultati|soft\b|nice to have|related(?: only|\))"
     r"|no[nt][ -](?:an? )?(?:hard |strictly )?(?:block|bloqu|requir|needed|dependency))",
@@ -105,6 +115,7 @@ def parse_relation_for_each_item_group(
     previous: ItemGroupRelation | None = None
     reached = 0
     trailer_index = 0
+    starts_with_epic = not _EPIC_WORDS.isdisjoint(_list_words_before_first_item(named)[-1:])
     for group, statement in zip(
         named.groups, find_stated_relations(named.words, grammar), strict=True
     ):
@@ -141,6 +152,12 @@ def parse_relation_for_each_item_group(
             and _SHARED_STATEMENT_SEPARATOR.fullmatch(text, reached, group.begin)
         ):
             group_statement = replace(previous, either=0)
+        if (
+            previous
+            and _continues_list_of_epics(previous, text, reached, group)
+            and starts_with_epic
+        ):
+            group_statement = previous
         if is_unticked_row and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
             yield ItemGroupRelation(None)
         elif (
@@ -154,6 +171,32 @@ def parse_relation_for_each_item_group(
         if not in_brackets:
             previous = group_statement
             reached = group.end
+
+
+def _list_words_before_first_item(named: LineWithItemGroups) -> list[str]:
+    return [word.word for word in named.words if word.end <= named.groups[0].begin]
+
+
+def _continues_list_of_epics(
+    previous: ItemGroupRelation, text: str, previous_end: int, group: ItemReferenceGroup
+) -> bool:
+    """Return whether ``group`` is one more epic in a list of dependencies."""
+    return (
+        previous.stated is not None
+        and previous.stated.word.relation is Relation.DEPENDS_ON
+        and _NEXT_EPIC_SEPARATOR.fullmatch(text, previous_end, group.begin) is not None
+    )
+
+
+def _starts_with_kind_of_work(named: LineWithItemGroups, list_label: ListLabelMeaning) -> bool:
+    """Return whether an entry of a list of dependencies or parts begins like ``Epic #2``.
+
+    Elsewhere these words name a parent or a part. Here the list's label says how the item is related.
+    """
+    applies = list_label.word in (MEANS_DEPENDS_ON, MEANS_BLOCKS) or (
+        list_label.word == MEANS_CONTAINS and named.line.depth > 0
+    )
+    return applies and bool(_KIND_OF_WORK.fullmatch(" ".join(_list_words_before_first_item(named))))
 
 
 def _are_items_blocked_by_own_item(
@@ -206,6 +249,14 @@ def _apply_relation_of_list_label(
     own_statement = (
         None if list_label.word == MEANS_CONTAINS and named.starts_with_item else statement.stated
     )
+    if (
+        own_statement is not None
+        and own_statement.word.relation is Relation.PART_OF
+        and _starts_with_kind_of_work(named, list_label)
+    ):
+        if find_item_marked_as_parent(named):
+            return statement
+        own_statement = None
     if list_label.word is None or (
         own_statement is not None and own_statement.word != list_label.word
     ):
@@ -242,8 +293,8 @@ def _is_entry_about_first_items(
         return True
     line = named.line
     group = named.groups[0]
-    before = [word.word for word in named.words if word.end <= group.begin]
-    if ITEM_KINDS.issuperset(before):
+    before = _list_words_before_first_item(named)
+    if ITEM_KINDS.issuperset(before) or _starts_with_kind_of_work(named, list_label):
         return True
     if not line.depth and (list_label.vague or list_label.word != MEANS_DEPENDS_ON):
         return None
@@ -260,7 +311,10 @@ def _is_entry_about_first_items(
         role is MentionRole.REQUIRED and list_label.word == MEANS_DEPENDS_ON
     ):
         return True
-    if list_label.word != MEANS_DEPENDS_ON or role not in (MentionRole.APART, MentionRole.IN_PROSE):
+    is_dependency = list_label.word == MEANS_DEPENDS_ON or (
+        list_label.word == MEANS_BLOCKS and not _EPIC_WORDS.isdisjoint(before)
+    )
+    if not is_dependency or role not in (MentionRole.APART, MentionRole.IN_PROSE):
         return None
     follows_item_noun = before[-1] in ITEM_KINDS or before[-1] in grammar.aliases
     is_set_apart = follows_item_noun or not before[-1].isalnum()
