@@ -10,7 +10,7 @@ AGENT_SETTINGS_HINT = (
 )
 
 USAGES = {
-    "split": "ITEM|FILE [WISH]",
+    "split": "SENTENCE|FILE|ITEM [WISH]",
     "approve": "[DRAFT]",
     "reject": "[DRAFT] [REASON]",
     "stop": "ITEM",
@@ -38,6 +38,9 @@ DESCRIPTIONS = {
 
         In place of ITEM you can name a FILE with a plan: a local path, REPO:PATH, or its URL on GitHub. ecos
         then creates a master issue from the file, or updates the one that it created before.
+
+        Or say what you want in a SENTENCE, in quotes. ecos shows which repositories it takes to be meant, lets
+        you change them, and creates the master issue. Without a planner, a sentence becomes one issue.
     """,
     "approve": """
         Accept a draft, which is a proposal of ecos that waits for a person.

@@ -75,6 +75,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             "Propose the issues that a plan lacks",
             COMMENT_COMMANDS_MODULE,
             (
+                '"add dark mode to web and api"',
                 "'api#12'",
                 "'api#12' merge N2 and N3",
                 "api:plans/cards.md",

@@ -11,6 +11,7 @@ from functools import partial
 from bot.dashboard.page import (
     BotParts,
     Forbidden,
+    FormPage,
     NotFound,
     PageData,
     Request,
@@ -19,6 +20,7 @@ from bot.dashboard.page import (
 )
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
+from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted, NoChangeConfirmed
@@ -411,10 +413,13 @@ async def _can_write_profile_repositories(viewer: Viewer, agent: Agent, parts: B
     return True
 
 
-FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice | None]]] = {
+FORM_HANDLERS: dict[
+    str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]
+] = {
     "/actions/track": _handle_track,
     "/actions/split": _handle_split,
     "/actions/split-file": _handle_split_file,
+    TYPED_PLAN_ROUTE: handle_typed_plan,
     "/actions/run": _handle_run,
     "/actions/changes": _handle_change_request,
     "/actions/stop": _handle_stop,
@@ -428,7 +433,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
 }
 """The handler for each form's path.
 
-A handler returns the path of the page to show next. If it returns a notice or ``None``, the page that had the
+A handler returns the page to show next, or its path. If it returns a notice or ``None``, the page that had the
 form is shown again.
 """
 CONFIRMATIONS = {

@@ -148,6 +148,16 @@ class Request:
 
 
 @dataclass(frozen=True, slots=True)
+class FormPage:
+    """A page with which a form's handler answers in place of a redirect, so that what was typed is shown again."""
+
+    template: str
+    title: str
+    data: PageData
+    status: int = 200
+
+
+@dataclass(frozen=True, slots=True)
 class Page:
     """The definition of one dashboard page: its route, its template, and the functions that serve it."""
 

@@ -25,7 +25,7 @@ from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, FormNotice
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
 from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
-from bot.dashboard.page import BotParts, Forbidden, NotFound, Page, PageData, Request
+from bot.dashboard.page import BotParts, Forbidden, FormPage, NotFound, Page, PageData, Request
 from bot.dashboard.pages import (
     activity,
     agents,
@@ -53,6 +53,7 @@ from bot.dashboard.render import (
 )
 from bot.dashboard.review import page as review
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
+from bot.dashboard.starting.typed_plan import MAX_TYPED_FORM_BYTES, TYPED_PLAN_ROUTE
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import ViewerFactory
 from bot.errors import Outage, UserMistake
@@ -147,7 +148,11 @@ class Dashboard:
             if scope["path"].endswith(".json"):
                 response = render_json_response({"error": advice}, status)
             else:
-                data = {"error": advice, "back": _choose_back_link(http, status)}
+                data = {
+                    "error": advice,
+                    "back": _choose_back_link(http, status),
+                    "unsent": getattr(http.state, "typed_text", ""),
+                }
                 response = render_html_response(
                     "error.html", data, self._build_frame(http, title), status
                 )
@@ -278,12 +283,14 @@ class Dashboard:
 
     async def _handle_post(self, http: Http) -> Response:
         """Check the sign-in and the CSRF token, then sign out or run the form's action, and redirect."""
+        form = await _read_form(http)
+        is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
+        if not is_cross_site:  # An error page gives it back, also if the sign-in has ended.
+            http.state.typed_text = form.get("text", "")
         if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:
                 raise self._build_sign_in_error()
             raise Forbidden(message("This dashboard is read-only."))
-        form = await _read_form(http)
-        is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if is_cross_site or not is_equal_constant_time(
             form.pop("csrf", ""), self.cookies.build_csrf_token(session.id)
         ):
@@ -297,6 +304,9 @@ class Dashboard:
         if action := FORM_HANDLERS.get(http.scope["path"]):
             viewer, _ = await self.viewers.build_viewer(session.user)
             outcome = await action(viewer, Request(self.parts, {}, {}, form))
+            if isinstance(outcome, FormPage):
+                frame = self._build_frame(http, outcome.title)
+                return render_html_response(outcome.template, outcome.data, frame, outcome.status)
             self.parts.get_shared(PageCache).require_current_state()
             confirmation = (
                 outcome.text
@@ -368,10 +378,11 @@ def _choose_back_link(http: Http, status: int) -> str:
 
 
 async def _read_form(http: Http) -> dict[str, str]:
+    max_bytes = MAX_TYPED_FORM_BYTES if http.scope["path"] == TYPED_PLAN_ROUTE else MAX_FORM_BYTES
     body = b""
     async for chunk in http.stream():
         body += chunk
-        if len(body) > MAX_FORM_BYTES:
+        if len(body) > max_bytes:
             raise UserMistake(message("This form is too long. Go back and shorten it."))
     return dict(parse_qsl(body.decode(errors="replace")))
 

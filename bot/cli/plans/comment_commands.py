@@ -5,7 +5,7 @@ the bot.
 """
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -120,29 +120,12 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
 
         command.callback = pass_environment(partial(approval.approve_draft, run))
         command.params.append(approval.TOGETHER_OPTION)
-    return json_option()(_accept_files(command, run) if spec.name == "split" else command)
+    if spec.name == "split":
+        from bot.cli.plans import split_command  # noqa: PLC0415 no other command needs it
 
-
-def _accept_files(
-    command: click.Command, split_item: Callable[[Mapping[str, str], Sequence[str]], int]
-) -> click.Command:
-    """Let ``ecos split`` take a plan file in place of an item."""
-    from bot.cli.plans import split_file  # noqa: PLC0415 no other command needs them
-    from bot.cli.plans.file_argument import is_file_argument  # noqa: PLC0415
-
-    def run(
-        environment: Mapping[str, str], words: Sequence[str], repository: str | None, yes: bool
-    ) -> int:
-        if words and is_file_argument(words[0]):
-            reply = split_file.split_file(environment, words, repository, yes=yes)
-            return show_and_get_exit_code(reply, show_reply)
-        if repository is not None:
-            raise UserMistake("Nothing was written: --repository needs a file that exists")
-        return split_item(environment, words)
-
-    command.callback = pass_environment(run)
-    command.params += split_file.OPTIONS
-    return command
+        command.callback = pass_environment(partial(split_command.run_split, run))
+        command.params += split_command.OPTIONS
+    return json_option()(command)
 
 
 def _complete_items(

@@ -26,8 +26,10 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import show_markdown
 from bot.cli.plans.draft_progress import DraftProgress
+from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
+from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
 from bot.errors import Outage, UserMistake
@@ -58,7 +60,6 @@ NO_PROGRESS_TIMEOUT_SECONDS = 600
 POLL_INTERVAL_SECONDS = 0.25
 NO_WORKER_TIMEOUT_SECONDS = 2
 """The waiting ends if no worker takes the draft's job for this long."""
-HOW_TO_TICK = "To tick or untick an issue, click its box in the proposal's comment on GitHub before you approve."
 
 
 class CommandReply(Outcome, total=False):
@@ -138,8 +139,9 @@ def request_draft(
         }
         if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
-        elif words[0] == "split":
-            reply["message"] = f"{HOW_TO_TICK}\n\n{reply['message']}"
+        if words[0] == "split":
+            address = describe_proposal_address(environment, draft)
+            reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
         reply = _add_model_failure(report[0], reply)
     return {**reply, "ok": not any(message.failed for message in messages)}
@@ -179,12 +181,18 @@ def _add_install_command(remedy: str, reply: CommandReply) -> CommandReply:
 
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
     """Return whether ``words`` are a valid command that names no issue."""
+    return getattr(parse_command_words(environment, words), "issue", "a mistake") is None
+
+
+def parse_command_words(
+    environment: Mapping[str, str], words: Sequence[str]
+) -> Command | CommandMistake:
+    """Parse a command as the bot would, with the names of repositories that the ledger has."""
     with open_ledger_view_or_empty(environment) as ledger:
-        parsed = parse_terminal_command(
+        return parse_terminal_command(
             words,
             name_lookup.get_thread_grammar(ledger.state, get_app_or_default(ledger.state), None),
         )
-    return getattr(parsed, "issue", "a mistake") is None
 
 
 def _find_started_draft(environment: Mapping[str, str], reply: CommandReply) -> str | None:

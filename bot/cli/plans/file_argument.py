@@ -6,6 +6,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from bot.cli.client.targets import find_checkout_repository, parse_target
+from bot.cli.plans.sentence_argument import SENTENCE_HINT
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
 from bot.errors import Misconfigured, UserMistake
 from bot.features.plan_files.arguments import FileNamed
@@ -58,6 +59,10 @@ def parse_file_argument(argument: str, repository: str | None, host: str) -> Fil
 
 
 def _read_local_file(argument: str, repository: str | None, host: str) -> FileNamed:
+    if " " in argument and not os.path.exists(os.path.expanduser(argument)):  # noqa: PTH110, PTH111
+        raise FileRefused(
+            argument, FileRefusalReason.NOT_FOUND, f"there is no such file. {SENTENCE_HINT}"
+        )
     if repository is None:
         advice = "add --repository NAME for a file of this machine, or write REPO:PATH"
         raise FileRefused(argument, FileRefusalReason.NOT_FOUND, advice)

@@ -1,34 +1,65 @@
-"""Prints the proposal of a split, with a table in place of the graph that only GitHub can draw."""
+"""Prints the proposal of a split once: a table takes the place of its checklist and of its graph."""
 
 import re
+from itertools import filterfalse
 
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown, show_table
 from bot.features.split import comment
+from bot.features.split.texts import TEXTS
+from bot.text.escape import format_code_block
+from bot.vocabulary import Language
 
 _MERMAID_GRAPH = re.compile(
     r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL
 )
 """Matches a Mermaid graph in a proposal, together with its caption."""
+_ISSUE_BLOCK = re.compile(r"^(`{3,})text\n(?P<content>.*?)\n\1$", re.MULTILINE | re.DOTALL)
+_REPEATED_FIELD = re.compile(r"(?:repository|dépôt|needs|dépend de|lines|lignes):|[^:]*:$")
+"""Matches a field of an issue's block that is in the table, that its passages include, or that is empty."""
+_ISSUE_CHECKLIST = re.compile(r"(?:^- \[[ x]\] N[0-9]+ .*\n)+", re.MULTILINE)
 
 
 def show_draft(text: str) -> None:
-    """Print the text of a draft of any kind. In a split, a table of the proposed issues replaces the graph."""
+    """Print the text of a draft of any kind. A split gets a table of its issues, followed by their bodies."""
     proposal = comment.parse_proposal(text)
-    graph = _MERMAID_GRAPH.search(text)
-    issues = (*proposal.issues, *proposal.unticked_issues)
-    if graph is None or not issues:
+    checklist = _ISSUE_CHECKLIST.search(text)
+    issues = sorted(
+        (*proposal.issues, *proposal.unticked_issues), key=lambda issue: int(issue.key[1:])
+    )
+    if checklist is None or not issues:
         _show_markdown_part(text)
         return
     rows = [
-        (issue.key, issue.repository, ", ".join(issue.needs), collapse_whitespace(issue.title))
+        (
+            f"{issue.key} (not ticked)" if issue.key in proposal.unticked else issue.key,
+            issue.repository,
+            ", ".join(issue.needs),
+            collapse_whitespace(issue.title),
+        )
         for issue in issues
     ]
-    _show_markdown_part(text[: graph.start()])
+    _show_markdown_part(text[: checklist.start()])
     print_safe_text("")
     show_table(("key", "repository", "waits for", "title"), rows)
     print_safe_text("")
-    _show_markdown_part(text[graph.end() :])
+    _show_markdown_part(_strip_repetitions(text[checklist.end() :].lstrip()))
+
+
+def _strip_repetitions(details: str) -> str:
+    """Return what follows the checklist, without what the table shows and what only serves edits on GitHub."""
+    if graph := _MERMAID_GRAPH.match(details):
+        details = details[graph.end() :]
+    for language in Language:
+        help_text = comment.render_editing_help(TEXTS[language], language)
+        details = details.replace(f"{help_text}\n\n", "", 1)
+    return _ISSUE_BLOCK.sub(_strip_repeated_fields, details)
+
+
+def _strip_repeated_fields(block: re.Match[str]) -> str:
+    fields, _, body = block["content"].partition("\n\n")
+    other_fields = filterfalse(_REPEATED_FIELD.match, fields.split("\n"))
+    return format_code_block("\n".join((*other_fields, "", body)).strip())
 
 
 def _show_markdown_part(markdown: str) -> None:

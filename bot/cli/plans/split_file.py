@@ -4,8 +4,7 @@ It first says what would be written, and asks for confirmation.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-
-import click
+from dataclasses import dataclass, replace
 
 from bot.cli.client.checkout import find_github_host
 from bot.cli.client.remote import call_as_operator
@@ -13,31 +12,46 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
+from bot.errors import UserMistake
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.operations import PREVIEW, WRITE
 from bot.system.terminal import get_program_name, shell_join
 
-OPTIONS = (
-    click.Option(
-        ["--repository"],
-        metavar="NAME",
-        help="The repository that gets the master issue of FILE. A local file needs this option.",
-    ),
-    click.Option(["--yes"], is_flag=True, help="Write the master issue of a file without asking."),
-)
+
+@dataclass(frozen=True, slots=True)
+class SplitOptions:
+    """The options of ``ecos split``."""
+
+    repositories: tuple[str, ...]
+    agent: str
+    yes: bool
+
+    @property
+    def agent_words(self) -> tuple[str, ...]:
+        """The words with which the bot's ``split`` command must end."""
+        return ("--agent", self.agent) if self.agent else ()
 
 
 def split_file(
-    environment: Mapping[str, str], words: Sequence[str], repository: str | None, *, yes: bool
+    environment: Mapping[str, str], words: Sequence[str], options: SplitOptions
 ) -> CommandReply:
     """Create or update the master issue of a plan file, have it split, and return the reply.
 
     The first of ``words`` names the file. The others are passed on to the ``split`` command.
     """
+    if len(options.repositories) > 1:
+        raise UserMistake(
+            "Nothing was written: a file takes one --repository, for its master issue. "
+            "The plan itself names the repositories of its work"
+        )
+    repository = next(iter(options.repositories), None)
     file = parse_file_argument(words[0], repository, find_github_host(environment))
+    file = replace(file, agent=options.agent)
     preview = call_as_operator(environment, PREVIEW, file)
     if preview.issue and not preview.is_changed:
-        retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:]))
+        retry_command = shell_join(
+            (get_program_name(), "split", preview.issue, *words[1:], *options.agent_words)
+        )
         message = (
             "The file is unchanged, so nothing was written. "
             f"`{retry_command}` proposes what its issue still lacks."
@@ -45,15 +59,31 @@ def split_file(
         return {"ok": True, "message": message, "item": preview.issue}
     for sentence in _describe_preview(file, preview):
         print_safe_text(sentence, err=True)
-    if not yes:
+    if not options.yes:
         require_confirmation("Go on?", "written")
     item = call_as_operator(environment, WRITE, FileConfirmed(file, preview))
     print_safe_text(f"{item} is the file's master issue.", err=True)
     if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
-    reply = request_draft(environment, ("split", item, *words[1:]), if_empty=if_empty)
+    return request_split(
+        environment, item, words[1:], options, source="the file's text", if_empty=if_empty
+    )
+
+
+def request_split(
+    environment: Mapping[str, str],
+    item: str,
+    wish: Sequence[str],
+    options: SplitOptions,
+    *,
+    source: str,
+    if_empty: str = "",
+) -> CommandReply:
+    """Have the master issue ``item`` split, which was just written from ``source``, and return the reply."""
+    words = ("split", item, *wish, *options.agent_words)
+    reply = request_draft(environment, words, if_empty=if_empty)
     if not reply["ok"]:
-        retry_command = shell_join((get_program_name(), "split", item))
-        note = f"{item} has the file's text, but no new proposal. `{retry_command}` asks for one."
+        retry_command = shell_join((get_program_name(), "split", item, *options.agent_words))
+        note = f"{item} has {source}, but no new proposal. `{retry_command}` asks for one."
         reply["message"] = f"{reply['message']}\n\n{note}"
     return {**reply, "item": item}
 

@@ -20,6 +20,7 @@ from bot.dashboard.signals import (
     build_signal_row,
 )
 from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
+from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.translation import message
 from bot.features.awareness.needs import (
     Entry,
@@ -93,6 +94,7 @@ async def show_home(viewer: Viewer, request: Request) -> PageData:
     return await add_viewer_actions(data, viewer, parts) | {
         "first_steps": await add_buttons(data["first_steps"], viewer),
         "plan_files": await offer_plan_files(viewer, parts),
+        "can_type_plan": await may_type_plan(viewer),
         "running": await list_running_agents(viewer, parts),
         "paused": await list_paused_profiles(viewer, parts),
         "base_tests": list_base_test_notices(viewer, parts),

@@ -30,6 +30,12 @@ SPLIT_REFUSAL_TEXTS = {
         "This file does not look like a plan. A plan describes work, in prose or in a list. "
         "Templates and records of decisions are not plans."
     ),
+    FileRefusalReason.NO_WORK: message(
+        "This plan has no open work: all its tasks are done or dropped. Add a task, or untick one."
+    ),
+    FileRefusalReason.TOO_MANY_ISSUES: message(
+        "This plan would give more issues than one split can file. Group its tasks under headings, or divide it."
+    ),
     FileRefusalReason.NEEDS_MODEL: message(
         "This file lists no tasks, and a plan in prose needs a language model. "
         "Choose one with `ecos up --model`, or write the tasks as a checklist."

@@ -1,4 +1,4 @@
-"""Defines the arguments and results of the operations for plans in files.
+"""Defines the arguments and results of the operations for plans in files and typed plans.
 
 The terminal imports this module, so it imports nothing of the state.
 """
@@ -33,6 +33,8 @@ class FileNamed:
     """The file's text, if the file is on the terminal's machine."""
     repository: str | None = None
     """The repository in which the master issue belongs, if that is not ``home``."""
+    agent: str = ""
+    """The value of ``--agent``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,3 +59,66 @@ class FileConfirmed:
 
     file: FileNamed
     preview: MasterIssuePreview
+
+
+@dataclass(frozen=True, slots=True)
+class TypedPlan:
+    """A sentence or a plan that a person has typed or pasted."""
+
+    text: str
+    repositories: tuple[str, ...] = ()
+    """The repositories that the person chose. They replace those that the text names."""
+    checkout: str = ""
+    """The repository of the terminal's folder, which is meant if no other is."""
+    agent: str = ""
+    """The value of ``--agent``."""
+
+
+@dataclass(frozen=True, slots=True)
+class TypedPlanPreview:
+    """Describes the master issue that would be written for a typed plan."""
+
+    title: str
+    version: str
+    repositories: tuple[str, ...]
+    """The repositories that are meant. The first gets the master issue."""
+    without_issues: tuple[str, ...]
+    """Those that can get no issue, because they have other readers than the first."""
+    exposed: tuple[str, ...]
+    """The repositories whose name is a word of the text, although the issue's readers may not know of them."""
+    is_public: bool
+    has_planner: bool
+    is_one_issue: bool
+    """Whether there is no planner, and the whole text becomes one issue."""
+    issue: str | None
+    """The open master issue that has this text already, if any."""
+    draft: str | None
+    """The open draft of its split, if any."""
+    is_filed: bool
+    """Whether a split of it was approved."""
+
+    @property
+    def terms(self) -> str:
+        """What a person agrees to: the text, its repositories, and whether it becomes public."""
+        return f"{self.version} {self.repositories} {self.is_public}"
+
+
+@dataclass(frozen=True, slots=True)
+class TypedPlanAnswer:
+    """The preview of a typed plan, or else why the person must name its repositories."""
+
+    preview: TypedPlanPreview | None
+    problem: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class TypedPlanConfirmed:
+    """The operator's confirmation that ``plan`` may be written as ``preview`` showed it."""
+
+    plan: TypedPlan
+    preview: TypedPlanPreview
+
+
+def split_repository_names(names: str) -> tuple[str, ...]:
+    """Split the names that a person has typed with commas, semicolons or spaces between them."""
+    return tuple(names.replace(",", " ").replace(";", " ").split())

@@ -25,6 +25,8 @@ from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, RepoId, TextId
 
 TEXTS = MessageTemplates(__file__)
+MAX_REPOSITORY_NAME_CHARS = 140
+"""The longest ``OWNER/NAME`` that GitHub allows."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,11 +41,16 @@ class PlanFile:
     """The repository that has ``path``, if any."""
     commit: str | None
     """The commit at which the file was read, or None for a local file."""
+    given: tuple[RepoId, ...] = ()
+    """The repositories that a typed plan is meant for. Such a plan has no ``path``."""
+    repetition: int = 0
+    """How many closed master issues have the text of this typed plan."""
 
     @property
     def key(self) -> str:
         """The digest that identifies this file in all its versions."""
-        return make_file_key(self.target, self.home, self.path)
+        name = self.path or f"{self.plan.version} {sorted(self.given)} {self.repetition}"
+        return make_file_key(self.target, self.home, name)
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +99,12 @@ def render_description(file: PlanFile, issue: MasterIssue | None, state: State, 
     """Render the description of a new master issue for ``file``, or the updated description of ``issue``."""
     repo = issue.item.repo if issue else file.target
     # As a quote, the footer belongs to no section of the plan.
-    text = f"{file.plan.text}\n\n> {_render_source_footer(file, repo, state, pages)}"
+    footer = (
+        _render_source_footer(file, repo, state, pages)
+        if file.path
+        else _render_typed_footer(file, state)
+    )
+    text = f"{file.plan.text}\n\n> {footer}"
     is_archived = is_archived_path(file.path)
     mark = render_source_file_mark(
         SourceFileMark(file.key, file.plan.version, fingerprint_lines(text), is_archived)
@@ -118,4 +130,21 @@ def _render_source_footer(file: PlanFile, repo: RepoId, state: State, pages: str
         version=(file.commit or file.plan.version)[:7],
         is_outline=file.plan.is_outline,
         is_cut=file.plan.is_cut,
+    )
+
+
+def _render_typed_footer(file: PlanFile, state: State) -> str:
+    """Render the footer of a typed plan, with those of its repositories that the issue's readers may know of."""
+    names = (
+        Markdown(
+            quote_as_code(str(state.repositories[repo].snapshot.name), MAX_REPOSITORY_NAME_CHARS)
+        )
+        for repo in file.given
+        if may_readers_know(state, repo, file.target)
+    )
+    language = resolve_settings(state, state.repositories[file.target].snapshot).language
+    return TEXTS[language].typed_source(
+        names=Markdown(", ").join(names),
+        version=file.plan.version[:7],
+        is_outline=file.plan.is_outline,
     )

@@ -15,6 +15,11 @@ class FileRefusalReason(Enum):
     TOO_LARGE = auto()
     NO_TEXT = auto()
     NO_PLAN = auto()
+    NO_WORK = auto()
+    TOO_MANY_ISSUES = auto()
+    NO_REPOSITORY = auto()
+    UNKNOWN_REPOSITORY = auto()
+    PRIVATE_NAME = auto()
     NEEDS_MODEL = auto()
     PROSE_TOO_LONG = auto()
     ISSUE_MOVED = auto()
@@ -25,13 +30,16 @@ class FileRefusalReason(Enum):
 
 
 class FileRefused(UserMistake):
-    """Raised when no master issue is written for a plan file.
+    """Raised when no master issue is written for a plan file, or for a typed plan, whose ``path`` is empty.
 
-    Its message is for the terminal. The dashboard says ``reason`` in its own language.
+    Its message is for the terminal. The dashboard says ``reason`` in its own language, followed by ``subject``.
     """
 
-    def __init__(self, path: str, reason: FileRefusalReason, explanation: str) -> None:
-        super().__init__(
-            f"Nothing was written for {to_plain_line(path, MAX_SHOWN_PATH_CHARS)}: {explanation}"
-        )
+    def __init__(
+        self, path: str, reason: FileRefusalReason, explanation: str, subject: str = ""
+    ) -> None:
+        for_path = f" for {to_plain_line(path, MAX_SHOWN_PATH_CHARS)}" if path else ""
+        super().__init__(f"Nothing was written{for_path}: {explanation}")
         self.reason = reason
+        self.explanation = explanation
+        self.subject = subject

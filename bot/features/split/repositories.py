@@ -17,7 +17,7 @@ RepositoryResolver = Callable[[str], RepoId | None]
 
 _CONTEXT_CHARS = 40
 _WORD = compile_lazily(r"\.?\w(?:[\w./-]*\w)?")
-_GIVEN_LINE = compile_lazily(r"^> (?:Repositories|Dépôts)\s?:(.*)", re.MULTILINE)
+_GIVEN_LINE = compile_lazily(r"^> (?:Repositories|Dépôts)\s?:(.*?)(?:\. |$)", re.MULTILINE)
 _ARTICLE = r"(?:(?:the|both|my|our|le|la|les|mon|ma|notre)\s+|l['’])?"
 _BEFORE_PLACE = compile_lazily(
     r"\b(?:to|in|into|on|across|from|between|repos?|repository|repositories"
@@ -67,7 +67,7 @@ def find_named_repositories(text: str, resolve: RepositoryResolver) -> list[Repo
     owners: list[RepoId] = []
     last_list = None
     last_end = 0
-    for word, repo in _find_repository_words(text, resolve):
+    for word, repo in find_repository_words(text, resolve):
         before = text[max(0, word.start() - _CONTEXT_CHARS) : word.start()]
         after = text[word.end() : word.end() + _CONTEXT_CHARS]
         if after.startswith("#"):  # An item is cited.
@@ -88,9 +88,10 @@ def find_named_repositories(text: str, resolve: RepositoryResolver) -> list[Repo
     return [*dict.fromkeys(places or owners)]
 
 
-def _find_repository_words(
+def find_repository_words(
     text: str, resolve: RepositoryResolver
 ) -> Iterator[tuple[re.Match[str], RepoId]]:
+    """Yield each word of ``text`` that is the name of a repository, whatever it means there."""
     repo_by_word = {word: resolve(word) for word in set(_WORD.findall(text))}
     for word in _WORD.finditer(text):
         if (repo := repo_by_word[word[0]]) is not None:

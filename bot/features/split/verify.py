@@ -37,6 +37,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.agents import get_configured_profiles
+from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.hidden_text import strip_invisible_characters
@@ -244,12 +245,26 @@ def list_destination_repos(plan: IssueId, audience: Audience) -> list[RepoId]:
     state = audience.state
     return [
         repo
-        for repo, repository in state.repositories.items()
-        if repository.installation is not None
-        and not (repository.snapshot.archived or state.is_inaccessible(repository))
-        and audience.can_name_repo(repo)
-        and may_readers_know(state, plan.repo, repo)
+        for repo in state.repositories
+        if audience.can_name_repo(repo) and may_file_for_plan(repo, plan.repo, state)
     ]
+
+
+def may_file_for_plan(repo: RepoId, plan_repo: RepoId, state: State) -> bool:
+    """Return whether ``repo`` may get issues of a plan in ``plan_repo``."""
+    return (
+        can_file_issues(repo, state)
+        and may_readers_know(state, repo, plan_repo)
+        and may_readers_know(state, plan_repo, repo)
+    )
+
+
+def can_file_issues(repo: RepoId, state: State) -> bool:
+    """Return whether ecos is installed in ``repo``, reaches it, and it is not archived."""
+    repository = state.repositories[repo]
+    return repository.installation is not None and not (
+        repository.snapshot.archived or state.is_inaccessible(repository)
+    )
 
 
 def join_quotable_texts(brief: Brief) -> str:

@@ -1,7 +1,6 @@
 """A plan file in prose is accepted if a language model can split it."""
 
 import asyncio
-from types import SimpleNamespace
 
 import pytest
 
@@ -9,7 +8,7 @@ from bot.cli.main import main
 from bot.errors import UserMistake
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.plan_text import build_plan_text
-from bot.features.plan_files.service.reading import require_splittable
+from bot.features.plan_files.service.reading import require_work
 from bot.features.plan_files.shortening import MAX_PLAN_LINES
 from bot.vocabulary import RepoId
 from tests.choice import mark_long_except
@@ -60,7 +59,7 @@ async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
     file = PlanFile(build_plan_text("cards.md", prose), "cards.md", RepoId(1), None, None)
 
     with pytest.raises(UserMistake, match="needs a language model"):
-        await require_splittable(file, SimpleNamespace(may_have_model=False))
+        await require_work(file, has_planner=False)
     with pytest.raises(UserMistake, match="too long for one issue"):
         build_plan_text("cards.md", prose + "\nMany words about it.\n" * MAX_PLAN_LINES)
 

@@ -2,8 +2,6 @@
 
 import asyncio
 import shutil
-from contextlib import asynccontextmanager
-from dataclasses import dataclass
 
 import pytest
 
@@ -13,8 +11,7 @@ from bot.errors import UserMistake
 from bot.features.plan_files.operations import PREVIEW, WRITE
 from bot.features.plan_files.service import writing
 from bot.features.plan_files.service.writing import split_file
-from bot.lab.demo.run import demo_run
-from bot.lab.runs.lab import OWNER, USER, shop
+from bot.lab.runs.lab import OWNER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import ApiTokenGrant
 from bot.record.snapshots import Actor
@@ -22,10 +19,10 @@ from bot.state.feature_tables import standing_back
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.features.plan_files.harness import open_shop
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long
-API = RepoName(OWNER, "api")
 PLAN = """# Gift cards
 
 Asked for by @paul.
@@ -37,45 +34,6 @@ Asked for by @paul.
 - [ ] Store cards, as in Issue #1
 - [ ] Show the balance
 """
-
-
-@dataclass
-class Shop:
-    stage: object
-    environment: dict
-    capfd: object
-
-    async def act(self, act, *fields, by=USER, repo=API):
-        effect = self.stage.world.act(act(by, repo, *fields), self.stage.clock())
-        self.stage.box.touched()
-        await self.stage.rest()
-        return effect
-
-    async def split(self, *arguments):
-        """Return the exit code and the output."""
-        self.stage.clock.run()
-        code = await asyncio.to_thread(main, ["split", *arguments], self.environment)
-        await self.stage.rest()
-        return code, "".join(self.capfd.readouterr())
-
-    @property
-    def store(self):
-        return self.stage.world.store
-
-    def list_own_issues(self):
-        own = (issue for issue in self.store.issues.values() if issue.author == self.store.app.user)
-        return sorted(own, key=lambda issue: issue.id)
-
-
-@asynccontextmanager
-async def open_shop(folder, capfd, story=None):
-    async with demo_run(story or shop("api", "web"), folder / "data", 0) as stage:
-        await stage.rest()
-        environment = {
-            "ECOS_DATA_DIR": str(folder / "data"),
-            "ECOS_GITHUB_API_URL": stage.box.api_url,
-        }
-        yield Shop(stage, environment, capfd)
 
 
 async def test_plan_file_becomes_one_master_issue_and_a_change_proposes_only_new_tasks(
@@ -130,12 +88,14 @@ async def test_split_instruction_without_a_model_fails_but_reports_the_written_m
 
 
 @pytest.mark.long
-async def test_split_output_explains_ticking_and_names_a_local_file_by_its_path(tmp_path, capfd):
+async def test_split_output_has_the_proposals_address_and_names_a_local_file_by_its_path(
+    tmp_path, capfd
+):
     local = tmp_path / "plan.md"
     local.write_text(PLAN + "\n## Later\n- [ ] Buy a certificate\n")
     async with open_shop(tmp_path, capfd) as bench:
         _, said = await bench.split(str(local), "--repository", "api", "--yes")
-        assert "To tick or untick an issue, click its box" in said
+        assert "/shop/api/issues/1#issuecomment-" in said
 
         await bench.act(acts.CloseIssue, 1)
         local.write_text(PLAN)

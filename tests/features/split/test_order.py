@@ -105,7 +105,7 @@ def test_terminal_shows_a_split_proposal_with_a_table_instead_of_the_mermaid_gra
     show_draft(start_with_split_proposal().list_reply_texts(HERE)[-1].replace("[x] N3", "[ ] N3"))
 
     printed = capsys.readouterr().out
-    assert "N2   WAZAA       FLUENCE#20  Latency report" in printed
-    assert "N3   WAZAA                   Alerts on slow agents" in printed
+    assert "N2               WAZAA       FLUENCE#20  Latency report" in printed
+    assert "N3 (not ticked)  WAZAA                   Alerts on slow agents" in printed
     assert not any(word in printed for word in ("mermaid", "flowchart", "arrow"))
-    assert "needs: FLUENCE#20" in printed
+    assert not any(word in printed for word in ("needs:", "[x] N1", "Edit this comment"))

@@ -5,8 +5,9 @@ from bot.api.calls import Calls
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.master_issue import PlanFile, find_master_issue
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.service.reading import read_plan_file, require_splittable
+from bot.features.plan_files.service.reading import read_plan_file, require_work
 from bot.features.plan_files.service.writing import require_open_issue, write_master_issue
+from bot.features.split.planner_choice import has_planner
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
@@ -34,7 +35,8 @@ async def write_confirmed_file(calls: Calls, caller: Caller, confirmed: FileConf
 async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     """Return the plan file that the request names. Raises UserMistake if ecos cannot split it, or Outage."""
     file = await _read_named_file(caller, file_named)
-    await require_splittable(file, caller.ports)
+    if find_master_issue(file, caller.state, caller.get_stored_text) is None:
+        await require_work(file, has_planner=has_planner(caller.ports, file_named.agent))
     return file
 
 

@@ -11,7 +11,6 @@ from bot.features.split.plan_header import lists_work
 from bot.github.files.contents import MAX_CONTENT_BYTES, build_contents_call, read_contents
 from bot.github.files.tree import build_newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
-from bot.orchestrator.runtime.ports import Ports
 from bot.state.model import Repository
 from bot.vocabulary import RepoId
 
@@ -58,9 +57,9 @@ async def read_plan_file(
     )
 
 
-async def require_splittable(file: PlanFile, ports: Ports) -> None:
+async def require_work(file: PlanFile, *, has_planner: bool) -> int:
     """Raise UserMistake if ``file`` is written in prose, and there is no model to split it."""
-    if not ports.may_have_model and not await asyncio.to_thread(lists_work, file.plan.text):
+    if file.path and not has_planner and not await asyncio.to_thread(lists_work, file.plan.text):
         raise FileRefused(
             file.path,
             FileRefusalReason.NEEDS_MODEL,
@@ -68,6 +67,7 @@ async def require_splittable(file: PlanFile, ports: Ports) -> None:
             "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`, "
             'or write the tasks as a checklist, with lines such as "- [ ] Store the cards"',
         )
+    return 1
 
 
 def _list_ref_and_path_splits(path: str) -> Iterator[tuple[str, str]]:

@@ -12,7 +12,8 @@ from bot.features.plan_files.master_issue import (
 )
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.rules import PlanFileRead
-from bot.features.plan_files.service.reading import read_plan_file, require_splittable
+from bot.features.plan_files.service.reading import read_plan_file, require_work
+from bot.features.split.planner_choice import has_planner
 from bot.github import reader
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.github.writes.new_issue import IssueFiled
@@ -48,9 +49,10 @@ async def split_file(
         )
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
-    await require_splittable(file, calls.ports)
     issue = find_master_issue(file, state, calls.ports.history.get_text)
-    if issue is not None and issue.item.repo != repo:
+    if issue is None:
+        await require_work(file, has_planner=has_planner(calls.ports))
+    elif issue.item.repo != repo:
         raise FileRefused(
             path,
             FileRefusalReason.ISSUE_MOVED,

@@ -1,0 +1,83 @@
+"""Lets ``ecos split`` take a sentence or a plan file in place of an item."""
+
+from collections.abc import Callable, Mapping, Sequence
+
+import click
+
+from bot.cli.operations import show_and_get_exit_code
+from bot.cli.plans.drafting import parse_command_words, show_reply
+from bot.cli.plans.file_argument import is_file_argument
+from bot.cli.plans.sentence_argument import is_sentence_argument
+from bot.cli.plans.split_file import SplitOptions, split_file
+from bot.cli.plans.split_sentence import split_sentence
+from bot.errors import UserMistake
+from bot.features.plan_files.arguments import split_repository_names
+from bot.record.policy import AGENT_NAME_PATTERN
+
+OPTIONS = (
+    click.Option(
+        ["--repository", "repositories"],
+        metavar="NAME",
+        multiple=True,
+        help="A repository that SENTENCE is meant for; repeat it for several. For FILE, the repository that "
+        "gets its master issue. A local file needs this option.",
+    ),
+    click.Option(["--yes"], is_flag=True, help="Write the master issue without asking."),
+    click.Option(
+        ["--agent"],
+        metavar="PROFILE",
+        default="",
+        help="Let the coding agent of this profile read the code and plan. With none, no agent plans.",
+    ),
+)
+_WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
+  ecos split "add dark mode to web and api"
+  ecos split plan.md --repository api
+  ecos split "api#12\""""
+
+
+def run_split(
+    split_item: Callable[[Mapping[str, str], Sequence[str]], int],
+    environment: Mapping[str, str],
+    words: Sequence[str],
+    *,
+    repositories: Sequence[str],
+    yes: bool,
+    agent: str,
+) -> int:
+    """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
+    if not words:
+        raise UserMistake(_WHAT_TO_SPLIT)
+    options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes)
+    if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
+        raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
+    is_one_word = len(words[0].split()) == 1
+    if not is_one_word and (repositories or not _names_item(environment, words)):
+        split = split_sentence if is_sentence_argument(words[0]) else split_file
+    elif is_one_word and is_file_argument(words[0]):
+        split = split_file
+    elif repositories:
+        raise UserMistake(
+            "Nothing was written: --repository needs a file that exists, or a sentence in quotes"
+        )
+    elif not any(map(str.isdigit, "".join(words))) and not _names_item(environment, words):
+        raise UserMistake(_WHAT_TO_SPLIT)
+    else:
+        return split_item(environment, (*words, *options.agent_words))
+    _refuse_unknown_options(words[1:])
+    return show_and_get_exit_code(split(environment, words, options), show_reply)
+
+
+def _names_item(environment: Mapping[str, str], words: Sequence[str]) -> bool:
+    """Tell whether ``words`` have ``--issue`` or begin with an item, so that the rest of them is a wish."""
+    if any(word.startswith("--issue") for word in words):
+        return True
+    first_words = " ".join(words).split()[:3]
+    command = parse_command_words(environment, ("split", *first_words))
+    return getattr(command, "issue", None) is not None
+
+
+def _refuse_unknown_options(words: Sequence[str]) -> None:
+    """Raise a usage error for a mistyped option, which the bot would notice only after the master issue is open."""
+    if words and words[0].startswith("-"):
+        raise click.NoSuchOption(words[0])

@@ -1,0 +1,136 @@
+"""``ecos split SENTENCE``: has the bot open a master issue for a typed text, and waits for the proposed split.
+
+It first says which repositories are meant, and lets the person confirm or change them.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+import click
+
+from bot.cli.client.checkout import find_github_host
+from bot.cli.client.remote import call_as_operator
+from bot.cli.client.targets import find_checkout_repository
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.drafting import CommandReply
+from bot.cli.plans.proposal_address import describe_proposal_address
+from bot.cli.plans.split_file import SplitOptions, request_split
+from bot.cli.terminal import require_confirmation
+from bot.errors import Misconfigured, UserMistake
+from bot.features.plan_files.arguments import (
+    TypedPlan,
+    TypedPlanConfirmed,
+    TypedPlanPreview,
+    split_repository_names,
+)
+from bot.features.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
+from bot.features.plan_files.typed_text import clean_typed_text
+from bot.system.terminal import get_program_name, has_terminal, shell_join
+
+_YES = ("y", "yes", "o", "oui")
+_NO = ("", "n", "no", "non")
+
+
+def split_sentence(
+    environment: Mapping[str, str], words: Sequence[str], options: SplitOptions
+) -> CommandReply:
+    """Open the master issue of the sentence or plan in the first of ``words``, have it split, and return the reply.
+
+    The other words are a wish.
+    """
+    text = clean_typed_text(words[0])
+    wish = words[1:]
+    typed = TypedPlan(text, options.repositories, _find_checkout(environment), options.agent)
+    confirmed = _agree_on_repositories(environment, typed, yes=options.yes)
+    preview = confirmed.preview
+    if preview.issue and (preview.draft or preview.is_filed) and not wish:
+        return _report_repetition(environment, preview.issue, preview.draft, options)
+    if wish and not preview.has_planner:
+        raise UserMistake(
+            "Nothing was written: the words after the sentence are a wish, which needs a planner. "
+            "If they belong to the sentence, put them inside its quotes"
+        )
+    item = call_as_operator(environment, WRITE_TYPED, confirmed)
+    print_safe_text(f"{item} is the master issue.", err=True)
+    return request_split(environment, item, wish, options, source="your text")
+
+
+def _find_checkout(environment: Mapping[str, str]) -> str:
+    """Return the repository whose checkout is the current folder, or an empty text."""
+    try:
+        checkout = find_checkout_repository(find_github_host(environment))
+    except Misconfigured:
+        return ""
+    return str(checkout.name) if checkout.repo else ""
+
+
+def _agree_on_repositories(
+    environment: Mapping[str, str], typed: TypedPlan, *, yes: bool
+) -> TypedPlanConfirmed:
+    """Show what would be written until the person confirms it. Raises UserMistake if they do not."""
+    while True:
+        answer = call_as_operator(environment, PREVIEW_TYPED, typed)
+        preview = answer.preview
+        if preview is None:
+            if yes or not has_terminal():
+                raise UserMistake(
+                    f"Nothing was written: {answer.problem}. Name the repositories with --repository NAME"
+                )
+            print_safe_text(f"Before anything is written: {answer.problem}.", err=True)
+            names = _ask("Which repositories are meant?")
+        elif preview.issue:
+            return TypedPlanConfirmed(typed, preview)
+        else:
+            for sentence in _describe_preview(preview):
+                print_safe_text(sentence, err=True)
+            if not (yes or has_terminal()):
+                require_confirmation("Go on?", "written")
+            names = "yes" if yes else _ask("Go on? [y/N, or other repositories]")
+            if names.lower() in _YES:
+                return TypedPlanConfirmed(typed, preview)
+        typed = replace(typed, repositories=split_repository_names(names))
+
+
+def _ask(question: str) -> str:
+    """Return the answer to ``question``. Raises UserMistake if it is no, or empty."""
+    answer = str(click.prompt(question, default="", show_default=False, err=True)).strip()
+    if answer.lower() in _NO:
+        raise UserMistake("Nothing was written.")
+    return answer
+
+
+def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
+    """Yield sentences that say what ecos will write where, who can read it, and which work it will not cover."""
+    home, *others = preview.repositories
+    yield f"Repositories: {', '.join(preview.repositories)}"
+    yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
+    if preview.is_public:
+        yield f"{home} is public: your text will become public."
+    if preview.exposed:
+        yield f"Your text has the name of {', '.join(preview.exposed)}, which not all readers of {home} may see."
+    if preview.without_issues:
+        yield (
+            f"No issue can be filed in {', '.join(preview.without_issues)}, whose readers differ from "
+            f"those of {home}. Split that work separately."
+        )
+    if preview.is_one_issue and others:
+        yield (
+            f"There is no planner, so this becomes one issue, which changes only {home}. "
+            f"To cover {', '.join(others)}, add --agent PROFILE, or split one sentence for each repository."
+        )
+    elif preview.is_one_issue:
+        yield "There is no planner, so this becomes one issue. To have it planned, add --agent PROFILE."
+
+
+def _report_repetition(
+    environment: Mapping[str, str], item: str, draft: str | None, options: SplitOptions
+) -> CommandReply:
+    """Say that ``item`` was made from the same text, and where its proposal waits."""
+    command = shell_join((get_program_name(), "split", item, *options.agent_words))
+    paragraphs = [f"{item} has this text already, so nothing was written."]
+    if draft:
+        paragraphs.append(describe_proposal_address(environment, draft))
+        paragraphs.append(f"`ecos approve {draft}` accepts it, and `{command}` asks for a new one.")
+    else:
+        paragraphs.append(f"`{command}` proposes what it still lacks. To start anew, close it.")
+    return {"ok": True, "message": "\n\n".join(paragraphs), "item": item}

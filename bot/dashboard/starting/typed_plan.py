@@ -1,0 +1,131 @@
+"""Handles the box that takes a sentence or a pasted plan.
+
+The first submission shows what ecos would write, and for which repositories. The second writes it, unless the
+person has changed something. Each answer has the box again, with what was typed.
+"""
+
+import asyncio
+from dataclasses import asdict
+
+import structlog
+
+from bot.dashboard.page import BotParts, FormPage, Request, Viewer
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS
+from bot.dashboard.translation import message
+from bot.errors import Outage, UserMistake
+from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview, split_repository_names
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.service.typed import prepare_typed_plan
+from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
+from bot.features.split.verify import can_file_issues
+from bot.github.writes.marker import hash_text
+from bot.record.inbound import DashboardCommandSubmitted
+
+TYPED_PLAN_ROUTE = "/actions/split-text"
+MAX_TYPED_FORM_BYTES = 2_000_000
+"""More than the longest plan needs, so that a text which is too long comes back to be shortened."""
+MAX_ROLE_LOOKUPS = 10
+"""The most roles that the home page asks GitHub for, to decide whether it shows the box."""
+_NOT_WRITTEN_TEXT = message(
+    "The master issue could not be written. Check that the repository has issues turned on, and try again."
+)
+_REFUSAL_TEXTS = {
+    FileRefusalReason.NO_RIGHT: message(
+        "You need write rights in the repository of the master issue:"
+    ),
+    FileRefusalReason.NO_TEXT: message("Say what you want in a few words, or paste a plan."),
+    FileRefusalReason.TOO_LARGE: message(
+        "A sentence can have 4,000 characters, and a plan of several lines 100,000. Shorten this text."
+    ),
+    FileRefusalReason.NO_PLAN: message(
+        "This does not look like a plan. Describe the work, in prose or in a list."
+    ),
+    FileRefusalReason.PROSE_TOO_LONG: message(
+        "This text is too long for one issue. Divide it into several plans."
+    ),
+    FileRefusalReason.NO_REPOSITORY: message("Which repositories are meant? Name them below."),
+    FileRefusalReason.UNKNOWN_REPOSITORY: message(
+        "ecos can file issues in no repository of this name, or in several. Write it as OWNER/NAME:"
+    ),
+    FileRefusalReason.PRIVATE_NAME: message(
+        "The master issue would be public, and your text names a private repository. "
+        "Leave the name out, or choose that repository too:"
+    ),
+    FileRefusalReason.NEEDS_MODEL: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NEEDS_MODEL],
+    FileRefusalReason.NO_WORK: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NO_WORK],
+    FileRefusalReason.TOO_MANY_ISSUES: SPLIT_REFUSAL_TEXTS[FileRefusalReason.TOO_MANY_ISSUES],
+}
+
+
+async def may_type_plan(viewer: Viewer) -> bool:
+    """Tell whether the viewer gets the box. It is hidden from those who are known to write in no repository."""
+    if viewer.user is None:
+        return False
+    for repo in sorted(viewer.sees)[:MAX_ROLE_LOOKUPS]:
+        if await viewer.has_permission(REQUIRED_PERMISSION, repo):
+            return True
+    return len(viewer.sees) > MAX_ROLE_LOOKUPS
+
+
+async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
+    """Show what the typed text would become, or have it split and return the path of its master issue."""
+    names = split_repository_names(request.form.get("repositories", ""))
+    typed = TypedPlan(request.form.get("text", ""), names)
+    try:
+        # The second click of a double click waits here, and then finds the issue and its draft.
+        async with request.parts.get_shared(_create_lock):
+            return await _preview_or_split(viewer, request, typed)
+    except FileRefused as refusal:
+        error = _REFUSAL_TEXTS.get(refusal.reason, _NOT_WRITTEN_TEXT)
+        return _show_box(viewer, typed, status=400, error=error, subject=refusal.subject)
+    except UserMistake as mistake:
+        return _show_box(viewer, typed, status=400, error=str(mistake))
+    except Outage as outage:
+        # Its text may name what the viewer may not see.
+        structlog.get_logger().warning(f"dashboard: {outage}")
+        error = message("GitHub or a part of ecos does not answer. Try again in a minute.")
+        return _show_box(viewer, typed, status=503, error=error)
+
+
+def _create_lock(parts: BotParts) -> asyncio.Lock:
+    return asyncio.Lock()
+
+
+async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) -> str | FormPage:
+    assert viewer.user is not None
+    calls = request.parts.calls
+    file, preview = await prepare_typed_plan(calls, typed, viewer.sees)
+    home = preview.repositories[0]
+    if not (await viewer.role(file.target)).is_at_least(REQUIRED_PERMISSION):
+        raise FileRefused("", FileRefusalReason.NO_RIGHT, "that needs write rights", home)
+    if request.form.get("shown") != hash_text(preview.terms):
+        return _show_box(viewer, typed, preview=preview)
+    item = await write_master_issue(calls, viewer.user, file)
+    if not (preview.draft or preview.is_filed):
+        await calls.submit_and_await_decision(
+            DashboardCommandSubmitted(item, viewer.user, ("split",))
+        )
+    return f"/issues/{home}/{item.number}"
+
+
+def _show_box(
+    viewer: Viewer,
+    typed: TypedPlan,
+    *,
+    preview: TypedPlanPreview | None = None,
+    status: int = 200,
+    error: str = "",
+    subject: str = "",
+) -> FormPage:
+    state = viewer.audience.state
+    known = (repo for repo in viewer.sees if can_file_issues(repo, state))
+    data = {
+        "text": typed.text,
+        "repositories": ", ".join(preview.repositories if preview else typed.repositories),
+        "known": sorted(str(state.repositories[repo].snapshot.name) for repo in known),
+        "preview": asdict(preview) if preview else None,
+        "shown": hash_text(preview.terms) if preview else "",
+        "error": error,
+        "subject": subject,
+    }
+    return FormPage("plan_files/typed.html", message("New plan"), data, status)

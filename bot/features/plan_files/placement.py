@@ -1,0 +1,103 @@
+"""Chooses the repositories of a typed plan, and among them the one for its master issue. Pure."""
+
+from collections.abc import Collection, Sequence
+
+from bot.features.plan_files.arguments import TypedPlan
+from bot.features.plan_files.master_issue import MAX_REPOSITORY_NAME_CHARS
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.split.repositories import find_named_repositories, find_repository_words
+from bot.features.split.verify import can_file_issues, may_file_for_plan
+from bot.frozen import dataclass
+from bot.state.model import State
+from bot.state.visibility import may_readers_know
+from bot.text.plain import to_plain_line
+from bot.vocabulary import RepoId, Visibility
+
+
+@dataclass(frozen=True, slots=True)
+class Placement:
+    """Where the master issue and the work of a typed plan go."""
+
+    repos: tuple[RepoId, ...]
+    """The repositories that are meant. The first gets the master issue."""
+    without_issues: tuple[RepoId, ...]
+    """Those that can get no issue of this plan, because they have other readers than the first."""
+    exposed: tuple[RepoId, ...]
+    """The repositories that the readers of the first may not know of, and whose name is a word of the text."""
+
+
+def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State) -> Placement:
+    """Place a plan in the repositories that were given, or else that it names, or else in that of the checkout.
+
+    Only the ``visible`` repositories exist for the person who typed it. Raises FileRefused.
+    """
+    usable = [repo for repo in visible if can_file_issues(repo, state)]
+    usable_by_name = _index_by_name(usable, state)
+    visible_by_name = _index_by_name(visible, state)
+
+    def resolve_visible(name: str) -> RepoId | None:
+        return visible_by_name.get(name.casefold())
+
+    named = find_named_repositories(typed.text, resolve_visible)
+    mentioned = {repo for _, repo in find_repository_words(typed.text, resolve_visible)}
+    repos = [_require_repository(name, usable_by_name) for name in typed.repositories]
+    repos = repos or [repo for repo in named if repo in usable]
+    if not repos:
+        default = usable[0] if len(usable) == 1 else usable_by_name.get(typed.checkout.casefold())
+        if default is None or named:
+            raise _build_question("ecos cannot tell which repositories are meant")
+        repos = [default]
+    home = _choose_home(repos, state)
+    exposed = sorted(repo for repo in mentioned if not may_readers_know(state, repo, home))
+    if exposed and _is_public(home, state):
+        names = ", ".join(str(state.repositories[repo].snapshot.name) for repo in exposed)
+        problem = f"the master issue would be public, and the text has the private name {names}"
+        if not set(exposed).isdisjoint(named):
+            advice = "Leave the name out, or choose that repository too"
+            raise FileRefused("", FileRefusalReason.PRIVATE_NAME, f"{problem}. {advice}", names)
+        if not typed.repositories:  # It may be only a common word, which the person can tell.
+            raise _build_question(problem)
+    meant = tuple(dict.fromkeys((home, *repos)))
+    without_issues = tuple(repo for repo in meant if not may_file_for_plan(repo, home, state))
+    return Placement(meant, without_issues, tuple(exposed))
+
+
+def _choose_home(repos: Sequence[RepoId], state: State) -> RepoId:
+    """Choose the repository of the master issue: never a public one beside a private one, and else the first
+    whose readers may know of most of the others.
+    """
+    candidates = [repo for repo in repos if not _is_public(repo, state)] or repos
+    return max(
+        candidates, key=lambda home: sum(may_readers_know(state, repo, home) for repo in repos)
+    )
+
+
+def _is_public(repo: RepoId, state: State) -> bool:
+    return state.repositories[repo].snapshot.visibility is Visibility.PUBLIC
+
+
+def _index_by_name(repos: Collection[RepoId], state: State) -> dict[str, RepoId | None]:
+    """Map ``owner/name`` and ``name`` in lower case to the repository, or to None if several have the name."""
+    repo_by_name: dict[str, RepoId | None] = {}
+    for repo in repos:
+        full_name = state.repositories[repo].snapshot.name
+        for name in (str(full_name).casefold(), full_name.name.casefold()):
+            repo_by_name[name] = None if name in repo_by_name else repo
+    return repo_by_name
+
+
+def _require_repository(name: str, repo_by_name: dict[str, RepoId | None]) -> RepoId:
+    if (repo := repo_by_name.get(name.casefold())) is not None:
+        return repo
+    shown_name = to_plain_line(name, MAX_REPOSITORY_NAME_CHARS)
+    problem = "several repositories" if name.casefold() in repo_by_name else "no repository"
+    raise FileRefused(
+        "",
+        FileRefusalReason.UNKNOWN_REPOSITORY,
+        f'ecos knows {problem} "{shown_name}" in which it can file issues. Write OWNER/NAME as on GitHub',
+        shown_name,
+    )
+
+
+def _build_question(problem: str) -> FileRefused:
+    return FileRefused("", FileRefusalReason.NO_REPOSITORY, problem)

@@ -1,0 +1,108 @@
+"""Previews and opens the master issue of a typed sentence or a pasted plan, for the terminal and the dashboard."""
+
+import asyncio
+from collections.abc import Collection
+from dataclasses import replace
+from itertools import count
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.features.drafts.table import list_open_drafts
+from bot.features.plan_files.arguments import (
+    TypedPlan,
+    TypedPlanAnswer,
+    TypedPlanConfirmed,
+    TypedPlanPreview,
+)
+from bot.features.plan_files.master_issue import PlanFile, list_master_issues
+from bot.features.plan_files.placement import place_typed_plan
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.service.reading import require_work
+from bot.features.plan_files.service.writing import write_master_issue
+from bot.features.plan_files.typed_text import build_typed_plan_text, clean_typed_text
+from bot.features.split.facts import SPLITS
+from bot.features.split.planner_choice import has_planner
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.views import get_issue_ref
+from bot.vocabulary import IssueId, ItemState, RepoId, Visibility
+
+_REASONS_TO_ASK = (FileRefusalReason.NO_REPOSITORY, FileRefusalReason.UNKNOWN_REPOSITORY)
+
+
+async def preview_typed_plan(calls: Calls, caller: Caller, typed: TypedPlan) -> TypedPlanAnswer:
+    """Tell the operator what would be written, or why repositories must be named. Raises UserMistake."""
+    try:
+        _, preview = await prepare_typed_plan(calls, typed, caller.state.repositories)
+    except FileRefused as refusal:
+        if refusal.reason not in _REASONS_TO_ASK:
+            raise
+        return TypedPlanAnswer(None, refusal.explanation)
+    return TypedPlanAnswer(preview)
+
+
+async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanConfirmed) -> str:
+    """Open the master issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
+    file, preview = await prepare_typed_plan(calls, confirmed.plan, caller.state.repositories)
+    if preview.terms != confirmed.preview.terms:
+        raise FileRefused(
+            "", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again"
+        )
+    return str(caller.format_item_name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
+
+
+async def prepare_typed_plan(
+    calls: Calls, typed: TypedPlan, visible: Collection[RepoId]
+) -> tuple[PlanFile, TypedPlanPreview]:
+    """Return the plan as it would be written, and its preview, for a person who sees the ``visible`` repositories.
+
+    Raises UserMistake.
+    """
+    require_not_standing_back(calls.replica.state)
+    text = await asyncio.to_thread(clean_typed_text, typed.text)
+    plan = await asyncio.to_thread(build_typed_plan_text, text)
+    state = calls.replica.state
+    placement = place_typed_plan(replace(typed, text=text), visible, state)
+    home = placement.repos[0]
+    file, issue = _identify_plan(PlanFile(plan, "", home, None, None, given=placement.repos), calls)
+    is_planned = has_planner(calls.ports, typed.agent)
+    issue_count = await require_work(file, has_planner=is_planned)
+    split = SPLITS.of(state).get(issue) if issue else None
+    drafts = [*list_open_drafts(issue, state, DraftPurpose.SPLIT)] if issue else []
+
+    def list_names(repos: Collection[RepoId]) -> tuple[str, ...]:
+        return tuple(str(state.repositories[repo].snapshot.name) for repo in repos)
+
+    return file, TypedPlanPreview(
+        title=plan.title,
+        version=plan.version,
+        repositories=list_names(placement.repos),
+        without_issues=list_names(placement.without_issues),
+        exposed=list_names(placement.exposed),
+        is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
+        has_planner=is_planned,
+        is_one_issue=issue_count == 1 and not is_planned,
+        issue=str(get_issue_ref(state, issue)) if issue else None,
+        draft=drafts[-1] if drafts else None,
+        is_filed=split is not None and not split.undone,
+    )
+
+
+def _identify_plan(file: PlanFile, calls: Calls) -> tuple[PlanFile, IssueId | None]:
+    """Return ``file`` with the number of its repetition, and its open master issue if it has one.
+
+    The same words for the same repositories are the same plan, until its issue is closed: "update the
+    dependencies" is new work each month.
+    """
+    state = calls.replica.state
+    issues = list_master_issues(state, calls.ports.history.get_text)
+    item_by_key = {
+        issue.mark.key: issue.item for issue in issues if issue.mark.version == file.plan.version
+    }
+    for repetition in count():
+        file = replace(file, repetition=repetition)
+        item = item_by_key.get(file.key)
+        if item is None or (state.items[item].state is ItemState.OPEN and item.repo == file.target):
+            break
+    return file, item

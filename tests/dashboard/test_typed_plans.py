@@ -1,0 +1,79 @@
+"""The box that takes a sentence or a pasted plan. anna is an admin, and rita may only read public repositories."""
+
+import asyncio
+from dataclasses import replace
+from html import escape
+
+import pytest
+
+from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE as ROUTE
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import build_test_policy
+
+
+def preview(visitor, **form):
+    """Submit the box, and return the form that confirms what the answer shows."""
+    return form | parse_form_fields(visitor.post(ROUTE, **form).raise_for_status().text, ROUTE)
+
+
+def test_pasted_plan_is_previewed_and_a_double_click_splits_it_once():
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    issue_count = len(harness.world.store.issues)
+    assert ROUTE in anna.html("/")
+    form = preview(anna, text="- [ ] Store cards in Vault\r\n- [ ] Show the balance")
+    assert len(harness.world.store.issues) == issue_count
+
+    async def click_twice():
+        data = form | {"csrf": anna.csrf}
+        return await asyncio.gather(*(anna.client.post(ROUTE, data=data) for _ in range(2)))
+
+    (page,) = {answer.headers["location"] for answer in harness.run(click_twice())}
+    harness.settle()
+    (draft,) = OPEN_DRAFTS.of(harness.state)
+    assert anna.post(ROUTE, **form).headers["location"] == page
+
+    assert len(harness.world.store.issues) == issue_count + 1
+    assert anna.json(page)["buttons"]["proposal"] == f"/drafts/{draft}"
+    assert "Show the balance" in anna.html(f"/drafts/{draft}")
+
+
+def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown():
+    harness = AgentHarness()
+    anna, rita = Visitor(harness, "anna"), Visitor(harness, "rita")
+    applied = harness.state.applied
+    private = preview(anna, text="add dark mode", repositories="vault")
+    public = preview(anna, text="add dark mode", repositories="WAZAA")
+
+    assert "will become public" in anna.post(ROUTE, **private | {"repositories": "WAZAA"}).text
+    assert "need write rights" in rita.post(ROUTE, **public).text
+    hidden = rita.post(ROUTE, **private).text
+    missing = rita.post(ROUTE, **private | {"repositories": "nowhere"}).text
+    assert hidden.replace("vault", "nowhere") == missing
+    assert "Vault" not in hidden
+    assert harness.state.applied == applied
+
+
+@pytest.mark.long
+def test_each_error_gives_the_typed_text_back():
+    harness = AgentHarness(policy=replace(build_test_policy(), language=Language("fr")))
+    anna = Visitor(harness, "anna")
+    text = "gérer </textarea> partout"
+    errors = (
+        (anna, {"text": text}, "De quels dépôts"),
+        (anna, {"text": text, "repositories": "nulle-part"}, "aucun dépôt"),
+        (anna, {"text": f"{text}\n" * 5_000}, "Raccourcissez"),
+        (anna, {"text": "été"}, "quelques mots"),
+        (anna, {"text": f"{text} dans Vault", "repositories": "WAZAA"}, "dépôt privé"),
+        (anna, {"text": "- [x] Ranger\n- [x] Trier", "repositories": "Vault"}, "plus de travail"),
+        (anna, {"text": text, "csrf": "old"}, "Copiez-le"),
+        (Visitor(harness), {"text": text}, "Copiez-le"),
+    )
+    for visitor, form, words in errors:
+        answer = visitor.post(ROUTE, **form)
+
+        assert (answer.is_client_error, words in answer.text) == (True, True), words
+        assert f"{escape(form['text'])}</textarea>" in answer.text

@@ -1,0 +1,219 @@
+"""`ecos split SENTENCE`: what is a sentence, which repositories it means, and what is written."""
+
+import io
+import subprocess
+
+import pytest
+
+from bot.cli.plans.sentence_argument import is_sentence_argument
+from bot.config.folder import get_dashboard_address_path
+from bot.errors import UserMistake
+from bot.features.plan_files.typed_text import build_typed_plan_text
+from bot.features.split.repositories import find_named_repositories, read_given_names
+from bot.lab.runs.lab import OWNER, shop
+from bot.lab.sandbox import acts
+from bot.vocabulary import RepoName, Visibility
+from tests.features.plan_files.harness import open_shop
+
+pytestmark = pytest.mark.anyio
+long = pytest.mark.long
+WEB = RepoName(OWNER, "web")
+SENTENCE = "add dark mode to web and api"
+
+
+@pytest.mark.parametrize(
+    ("argument", "is_sentence"),
+    [
+        (SENTENCE, True),
+        ("fix the typo in README.md", True),
+        ("update README.md", True),
+        ("décrire l’installation dans docs/setup.md", True),
+        ("rewrite setup.md.", True),
+        ("web: add dark mode", True),
+        ("fix the crash of api#12", True),
+        ("CI/CD for web", True),
+        (r"fix the crash in src\app\main.py", True),
+        ("darkmode", False),
+        ("gift cards.md", False),
+        ("plan de migration.md", False),
+        ("add dark mode to web.md", False),
+        ("my plan.docx", False),
+        ("plans/old cards", False),
+        ("api:docs/gift cards", False),
+        (r"C:\Users\Jean Dupont\plan", False),
+        (r"My Plans\old cards", False),
+        (r"My Plans\README.md", False),
+        (r"\\server\my plans", False),
+        ("~/My Plans/cards", False),
+    ],
+)
+def test_argument_is_a_sentence_only_if_it_cannot_be_a_path(
+    argument, is_sentence, tmp_path, monkeypatch
+):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "plans").mkdir()
+    (tmp_path / "README.md").touch()
+    (tmp_path / "gift cards.md").touch()
+
+    assert is_sentence_argument(argument) is is_sentence
+
+
+@pytest.mark.parametrize("argument", ["gift cards", "gift crads.md", "Gift card.nd"])
+def test_mistyped_file_name_is_refused_with_the_right_name(argument, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "gift cards.md").touch()
+
+    with pytest.raises(UserMistake, match=r'Did you mean "gift cards\.md"'):
+        is_sentence_argument(argument)
+
+
+@pytest.mark.parametrize(
+    ("text", "names"),
+    [
+        (SENTENCE, "web api"),
+        ("ajouter le mode sombre à web et à l’api.", "web api"),
+        ("mettre à jour les docs de l'api", "api"),
+        ("add a test to `api`, web & docs", "api web docs"),
+        ("support for docs in api", "api"),
+        ("add a page to web and test it", "web"),
+        ("write a script to test the login", ""),
+        ("fix the bug in api#12 in web", "web"),
+        ("fix api#12", "api"),
+        ("describe it in docs/setup.md", ""),
+        ("gift-cards needs a limit", "gift-cards"),
+        ("- [ ] api: Store it\n- [ ] [web] Show docs", "api web"),
+    ],
+)
+def test_common_word_names_a_repository_only_where_work_goes(text, names):
+    known = {name: name for name in ("api", "web", "docs", "test", "gift-cards")}
+
+    assert find_named_repositories(text, known.get) == names.split()
+
+
+def test_title_of_a_sentence_has_no_secret_and_no_mention():
+    token = "ghp_" + "a1B2" * 9
+    title = build_typed_plan_text(f"ask @paul to replace {token}.").title
+
+    assert title.startswith("ask `@paul` to replace")
+    assert token not in title
+
+
+async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as bench:
+        code, said = await bench.split(SENTENCE)
+        assert (code, "--yes" in said, bench.list_own_issues()) == (1, True, [])
+        assert "Repositories: shop/web, shop/api" in said
+        assert "one issue, which changes only shop/web" in said
+
+        get_dashboard_address_path(tmp_path / "data").write_text("http://127.0.0.1:81/?key=secret")
+        code, said = await bench.split(SENTENCE, "--yes")
+        assert (code, "N1" in said, "N2" in said) == (0, True, False), said
+        assert ("http://127.0.0.1:81/drafts/" in said, "secret" in said) == (True, False)
+        (master,) = bench.list_own_issues()
+        assert master.title == SENTENCE
+        assert read_given_names(master.body) == ["shop/web", "shop/api"]
+
+        before = bench.store.issues, bench.store.comments
+        code, said = await bench.split(f" {SENTENCE}", "--yes")
+        assert (code, "shop/web#1 has this text already" in said) == (0, True), said
+        assert (bench.store.issues, bench.store.comments) == before
+
+        await bench.act(acts.Comment, 1, "/ecos approve", repo=WEB)
+        _, part = bench.list_own_issues()
+        assert SENTENCE in part.body
+
+        await bench.act(acts.CloseIssue, 1, repo=WEB)
+        _, said = await bench.split(SENTENCE, "--yes")
+        assert "shop/web#3 is the master issue" in said
+
+
+async def test_sentence_never_makes_a_private_name_public(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as bench:
+        await bench.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=WEB)
+        for arguments in ((SENTENCE, "--repository", "web"), ("show what api knows in web",)):
+            code, said = await bench.split(*arguments, "--yes")
+            assert (code, "private name shop/api" in said) == (1, True), said
+        assert not bench.store.issues
+
+        _, said = await bench.split("add dark mode to web")
+        assert "your text will become public" in said
+        _, said = await bench.split(SENTENCE, "--yes")
+        assert "shop/api#1 is the master issue" in said
+        assert "No issue can be filed in shop/web" in said
+
+
+@long
+async def test_bad_arguments_are_explained_and_open_no_issue(tmp_path, capfd, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    refusals = {
+        (): "a sentence in quotes",
+        ("",): "empty",
+        (" ? ! ",): "empty",
+        ("<!-- add it to web -->",): "empty",
+        ("add it to web " * 9_000,): "4,000 characters",
+        ("add", "dark", "mode"): "a sentence in quotes",
+        ("darkmode", "--repository", "api"): "a file that exists",
+        ("add dark mode",): "--repository NAME",
+        (SENTENCE, "--repository", "wep"): 'no repository "wep"',
+        (SENTENCE, "--repo", "web"): "No such option",
+        (SENTENCE, "--agent", "my agent"): "name of a profile",
+        (SENTENCE, "please"): "inside its quotes",
+        ("gift cards.md", "--repository", "api"): "no such file",
+    }
+    async with open_shop(tmp_path, capfd) as bench:
+        for arguments, words in refusals.items():
+            code, said = await bench.split(*arguments, "--yes")
+            assert (code != 0, words in said) == (True, True), said
+        assert not bench.store.issues
+
+
+@long
+async def test_wish_for_an_item_is_no_sentence(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.OpenIssue, "Cards", "- [ ] Store cards")
+        for arguments in (("api#1 put it in web",), ("put it in web", "--issue", "api#1")):
+            _, said = await bench.split(*arguments, "--yes")
+            assert "Repositories" not in said
+        assert not bench.list_own_issues()
+
+
+@long
+async def test_any_sentence_gives_one_ticked_issue(tmp_path, capfd):
+    sentences = (
+        "fix the crash of api#1 in web",
+        "fix #1 in web",
+        "fix api#1",
+        "fix the typo of web in README.md",
+        "Vérifier l’adresse à la caisse dans web",
+        "run the tests in web on each commit",
+        "ADR pages need an index in web",
+        "web: render <Card> from __init__.py for @paul",
+        "add dark mode to web\nKeep the colours of the logo.",
+        "- [ ] web: Show the balance",
+        "add dark mode to web" + " and make it good" * 200,
+    )
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.OpenIssue, "It crashes", "")
+        for sentence in sentences:
+            code, said = await bench.split(sentence, "--yes", "--json")
+            assert (code, "[x] N1" in said, "N2" in said) == (0, True, False), (sentence, said)
+
+
+@long
+async def test_checkout_is_meant_by_default_and_the_person_can_change_it(
+    tmp_path, capfd, monkeypatch
+):
+    checkout = tmp_path / "checkout"
+    checkout.mkdir()
+    monkeypatch.chdir(checkout)
+    for words in (("init", "-q"), ("remote", "add", "origin", "https://github.com/shop/api")):
+        subprocess.run(["git", *words], check=True)  # noqa: ASYNC221 nothing else runs yet
+    keyboard = io.StringIO("wep\nweb\ny\n")
+    keyboard.isatty = lambda: True
+    monkeypatch.setattr("sys.stdin", keyboard)
+    async with open_shop(tmp_path, capfd) as bench:
+        _, said = await bench.split("add dark mode")
+
+    assert "Repositories: shop/api\n" in said
+    assert "Which repositories are meant?" in said
+    assert "shop/web#1 is the master issue" in said
