@@ -95,9 +95,11 @@ def _describe_preview(file: FileNamed, preview: MasterIssuePreview) -> Iterator[
     else:
         yield f'ecos will open the master issue "{preview.title}" in {preview.repository}, and propose its issues.'
     if preview.is_cut:
-        yield "The file is too long: the issue gets only the beginning of its outline. Divide the file for the rest."
+        yield "The file is too long: the issue gets only the beginning of its outline."
     elif preview.is_outline:
         yield "The file is too long: the issue gets only its outline."
+    if preview.is_outline:
+        yield "ecos splits the whole text, and copies each passage into its issue."
     kind = "local" if file.local else "private"
     if preview.new_readers == "everybody":
         yield f"{preview.repository} is public: the text of this {kind} file will become public."

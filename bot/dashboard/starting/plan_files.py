@@ -40,9 +40,6 @@ SPLIT_REFUSAL_TEXTS = {
         "This file lists no tasks, and a plan in prose needs a language model. "
         "Choose one with `ecos up --model`, or write the tasks as a checklist."
     ),
-    FileRefusalReason.PROSE_TOO_LONG: message(
-        "This file is written in prose, and too long for one issue. Divide it into several plans."
-    ),
     FileRefusalReason.ISSUE_MOVED: message(
         "The master issue of this file has moved to another repository. Use `ecos split`."
     ),

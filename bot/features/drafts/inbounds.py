@@ -54,6 +54,8 @@ class CrewReported(CrewOutputInbound):
     """The reason why no crew wrote the draft, or why there is no draft, in words for the operator."""
     fault: CrewFault | None = None
     """The same reason as ``trouble``, in a form that everybody may see."""
+    issue_count: int = 0
+    """The number of issues of a split that is refused because one proposal cannot hold them."""
 
 
 @kind("draft-lapsed")

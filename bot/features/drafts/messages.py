@@ -39,6 +39,8 @@ class DraftFailed(Message):
     fault: CrewFault | None = None
     """The reason why there is no draft."""
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
+    issue_count: int = 0
+    """The number of issues of a split that is refused because one proposal cannot hold them."""
 
 
 @kind("draft-settled")

@@ -229,7 +229,9 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     ended = Decision(
         (DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),)
     )
-    failed = DraftFailed(draft_id, fault=report.fault, purpose=draft.purpose)
+    failed = DraftFailed(
+        draft_id, fault=report.fault, purpose=draft.purpose, issue_count=report.issue_count
+    )
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)
     message = (

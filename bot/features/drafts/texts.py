@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 
+from bot.crews.proposal import MAX_PROPOSED_ISSUES
 from bot.features.drafts.messages import (
     AutoUpdateEnded,
     AutoUpdateRefused,
@@ -187,6 +188,8 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
         if message.fault is not None
         else message.trouble
     )
+    if message.issue_count:
+        reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
     return texts.failed(draft=message.draft, why=reason, purpose=message.purpose.value)
 
 

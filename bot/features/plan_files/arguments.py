@@ -18,6 +18,15 @@ class PlanText:
     """Whether the file is too long, so that ``text`` has only its outline."""
     is_cut: bool = False
     """Whether even the outline is too long, so that ``text`` has only its beginning."""
+    file_text: str = ""
+    """The file's text without hidden parts and secrets. It is empty if ``text`` has all of it unchanged."""
+    omitted_lines: tuple[int, ...] = ()
+    """The indices of the lines of ``file_text`` that ``text`` lacks."""
+
+    @property
+    def whole_text(self) -> str:
+        """The text that is split."""
+        return self.file_text or self.text
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,8 @@ from urllib.parse import quote
 
 from bot.features.plan_files.arguments import PlanText
 from bot.features.plan_files.merging import fingerprint_lines, merge_file_into_issue
+from bot.features.split.passages.tables import STORED_FILES, PlanVersion
+from bot.features.split.passages.whole_plan import read_plan_version
 from bot.frozen import dataclass
 from bot.github.writes.marker import hash_text
 from bot.record.observed import STAND_IN_USER_ID
@@ -93,6 +95,16 @@ def list_master_issues(
         mark = parse_source_file_mark(body)
         if mark is not None:
             yield MasterIssue(issue.id, issue.body, body, mark)
+
+
+def is_up_to_date(
+    issue: MasterIssue, file: PlanFile, state: State, get_text: Callable[[TextId], str | None]
+) -> bool:
+    """Return whether ``issue`` shows this version of ``file``, and ecos has the text that an outline lacks."""
+    if issue.mark.version != file.plan.version:
+        return False
+    version = PlanVersion(issue.body_id, STORED_FILES.of(state).get(issue.item))
+    return not read_plan_version(version, get_text).lacks_file
 
 
 def render_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:

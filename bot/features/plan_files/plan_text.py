@@ -6,10 +6,10 @@ from pathlib import PurePosixPath
 from bot.features.plan_files.arguments import PlanText
 from bot.features.plan_files.defusing import defuse_markdown, defuse_title
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
-from bot.features.split.plan_header import is_plan, lists_work
+from bot.features.plan_files.shortening import cut_to_fit, fits_in_issue, list_outline_lines
+from bot.features.split.plan_header import is_plan
 from bot.github.writes.marker import hash_text
-from bot.text.hidden_text import strip_terminal_escapes
+from bot.text.hidden_text import strip_hidden_text, strip_terminal_escapes
 from bot.text.markdown.document import BlockKind
 from bot.text.markdown.lists import find_heading_level, render_piece_as_plain_text
 from bot.text.markdown.reader import parse_markdown
@@ -38,13 +38,6 @@ def build_plan_text(path: str, content: str) -> PlanText:
     content = SecretScanner().mask(strip_terminal_escapes(content))
     content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
     text = defuse_markdown(content)
-    version = hash_text(text)
-    is_outline = not fits_in_issue(text)
-    if is_outline:
-        text = reduce_to_outline(text)
-    is_cut = not fits_in_issue(text)
-    if is_cut:
-        text = defuse_markdown(cut_to_fit(text))
     if not is_plan(text):
         raise FileRefused(
             path,
@@ -52,16 +45,36 @@ def build_plan_text(path: str, content: str) -> PlanText:
             "it does not look like a plan. A plan describes work, in prose or in a list. "
             "Templates and records of decisions are not plans",
         )
-    if is_outline and not lists_work(text):
-        raise FileRefused(
-            path,
-            FileRefusalReason.PROSE_TOO_LONG,
-            "it is written in prose, and too long for one issue. Divide it into several plans",
-        )
     title = to_plain_line(
         defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS
     )
-    return PlanText(title, text, version, is_outline, is_cut)
+    file_text = strip_hidden_text(content).strip("\n").rstrip()
+    if fits_in_issue(text):
+        return PlanText(
+            title, text, hash_text(text), file_text="" if file_text == text else file_text
+        )
+    return _shorten_plan(title, text, file_text)
+
+
+def _shorten_plan(title: str, text: str, file_text: str) -> PlanText:
+    """Return the plan with as much of the outline of ``text`` as fits. That is ``file_text``, defused line by line."""
+    lines = text.split("\n")
+    kept_lines = list_outline_lines(text)
+    outline = "\n".join(lines[index] for index in kept_lines)
+    is_cut = not fits_in_issue(outline)
+    if is_cut:
+        beginning = cut_to_fit(outline).rstrip()
+        kept_lines = kept_lines[: beginning.count("\n") + 1] if beginning else []
+        outline = defuse_markdown(beginning)
+    return PlanText(
+        title=title,
+        text=outline,
+        version=hash_text(outline + text),  # An issue with another outline of the file is outdated.
+        is_outline=True,
+        is_cut=is_cut,
+        file_text=file_text,
+        omitted_lines=tuple(sorted({*range(len(lines))} - {*kept_lines})),
+    )
 
 
 def _choose_title(path: PurePosixPath, content: str) -> str:

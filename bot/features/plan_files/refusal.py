@@ -21,7 +21,6 @@ class FileRefusalReason(Enum):
     UNKNOWN_REPOSITORY = auto()
     PRIVATE_NAME = auto()
     NEEDS_MODEL = auto()
-    PROSE_TOO_LONG = auto()
     ISSUE_MOVED = auto()
     ISSUE_CLOSED = auto()
     ISSUE_TOO_LONG = auto()

@@ -1,4 +1,4 @@
-"""Shortens a plan that is too long for an issue to its outline: its beginning, and the blocks that list work. Pure."""
+"""Shortens a plan that is too long for an issue to its outline: its beginning, headings and lists of work. Pure."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -41,6 +41,8 @@ class _MarkdownBlock:
     kind: str
     level: int
     """The level of a heading, or 0 for any other block."""
+    first_line: int
+    """The index of the block's first line."""
 
 
 def fits_in_issue(text: str) -> bool:
@@ -61,26 +63,31 @@ def _fits_in_decision(text: str) -> bool:
     return size <= MAX_OUTLINE_SIZE
 
 
-def reduce_to_outline(text: str) -> str:
-    """Return the beginning of ``text``, and of the rest only the blocks on work, criteria and order, with
-    their headings.
+def list_outline_lines(text: str) -> list[int]:
+    """List the indices of the lines that the outline of ``text`` keeps.
+
+    These are its beginning, its headings, and the blocks on work, criteria and order.
     """
     start = read_front_matter(text).span.stop
     kept_blocks = set[_MarkdownBlock]()
     headings: list[_MarkdownBlock] = []
     previous = None
-    for block in _list_blocks(text[start:]):
+    for block in _list_blocks("\n" * text.count("\n", 0, start) + text[start:]):
         if block.level:
             headings = [*(outer for outer in headings if outer.level < block.level), block]
         context = headings
         if previous and _is_list_introduction(previous, block):
             context = [*headings, previous]
-        if block.end <= KEPT_HEAD_CHARS or (
-            not block.level and _belongs_in_outline(block, context)
-        ):
+        if block.end <= KEPT_HEAD_CHARS or block.level or _belongs_in_outline(block, context):
             kept_blocks.update(context, [block])
         previous = block
-    return "\n\n".join((text[:start], *(block.text for block in sorted(kept_blocks)))).lstrip("\n")
+    lines = text.split("\n")
+    kept_lines = [*range(text[:start].rstrip().count("\n") + 1)] if start else []
+    for block in sorted(kept_blocks):
+        gap = range(kept_lines[-1] + 1, block.first_line) if kept_lines else ()
+        kept_lines += [index for index in gap if not lines[index].strip()][-1:]
+        kept_lines += range(block.first_line, block.first_line + block.text.count("\n") + 1)
+    return kept_lines
 
 
 def cut_to_fit(text: str) -> str:
@@ -102,7 +109,7 @@ def _list_blocks(text: str) -> Iterator[_MarkdownBlock]:
             block_text = "\n".join(lines[slice(*token.map)]).rstrip()
             end += len(block_text) + 1
             level = int(token.tag[1]) if token.type == "heading_open" else 0
-            yield _MarkdownBlock(end, block_text, token.type, level)
+            yield _MarkdownBlock(end, block_text, token.type, level, token.map[0])
 
 
 def _is_list_introduction(previous: _MarkdownBlock, block: _MarkdownBlock) -> bool:

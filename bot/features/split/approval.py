@@ -20,6 +20,7 @@ from bot.features.split.facts import (
 )
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.lookups import find_filed_lines
+from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.split.texts import SplitMistake, SplitRefused
 from bot.features.split.verify import (
     ProposalFlaw,
@@ -130,6 +131,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     if mistakes:
         return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
     approver = hide_local_login(by)
+    has_passages = any(part.passages for part in proposal.parts)
     split = SplitApproved(
         item=draft.item,
         draft=draft_id,
@@ -137,6 +139,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         provenance=approver,
         parts=proposal.parts,
         dependencies=proposal.dependencies,
+        plan_version=get_plan_version(draft.item, situation.known) if has_passages else None,
     )
     if draft.item in find_master_issues(situation.known):
         return (split,)
@@ -152,7 +155,8 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             continue
         plan = asked.state.items[draft.item]
         entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
-        texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
+        plan_texts = get_plan_version(draft.item, asked.state).texts
+        texts = filter(None, (draft.body, plan.title, *plan_texts, entries and entries.text))
         contents = (
             await asking.read_texts(TextRequest(tuple(texts), (), build_grammar_settings()))
         ).contents
@@ -193,9 +197,9 @@ def _parse_and_verify_parts(
     repository = state.repositories[plan.repo].snapshot
     audience = Audience(state, contents.get, "", repository)
     title = contents.get(snapshot.title, "") if snapshot.title else ""
-    body = contents.get(snapshot.body, "") if snapshot.body else ""
+    whole = read_whole_plan(plan, audience)
     about = plan, "", title, repository.visibility, audience.language
-    brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=body)
+    brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=f"{whole.text}\n{whole.description}")
     verified = verify_proposal(
         Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False
     )
@@ -234,6 +238,8 @@ def _parse_and_verify_parts(
             if number not in starts
         ),
     )
+    if whole.lacks_file and any(issue.passages for issue in parsed.issues):
+        return (), (SplitMistake("", "file-missing"),)
     parts_in_order: list[SplitPart] = []
     for checked in verified.issues:
         shown_issue = issues_by_key[checked.issue.key]
@@ -246,6 +252,7 @@ def _parse_and_verify_parts(
                 waits_for=checked.waits_for,
                 unticked=tuple(sorted(parsed.unticked.intersection(shown_issue.needs))),
                 lines=tuple(sorted(line_starts)),
+                passages=checked.issue.passages,
             )
         )
     parts = tuple(parts_in_order)
@@ -294,6 +301,7 @@ def _list_ticked_issues(parsed: comment.Read) -> Iterator[ProposedIssue]:
             needs=needs,
             quote="",
             lines=(),
+            passages=issue.passages,
         )
 
 

@@ -2,6 +2,8 @@
 
 from collections.abc import Callable, Iterator
 
+from bot.crews.proposal import Passage
+from bot.features.split.passages.tables import FILED_PASSAGES, FiledPassages, PlanVersion
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
@@ -34,6 +36,7 @@ class SplitPart:
     closed: bool = False
     holds_up: tuple[IssueId, ...] = ()
     """The existing issues that depend on it."""
+    passages: tuple[Passage, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,6 +63,8 @@ class Split:
     underway: bool = True
     """Whether its issues are still being filed, or being closed if it is ``undone``."""
     dependencies: tuple[NewDependency, ...] = ()
+    plan_version: PlanVersion | None = None
+    """The version of the plan in which the passages of the parts are counted."""
 
     def get_part(self, key: str) -> SplitPart:
         return next(part for part in self.parts if part.key == key)
@@ -116,6 +121,8 @@ class SplitApproved(Fact):
     parts: tuple[SplitPart, ...]
     """The issues to file, each after those that it depends on."""
     dependencies: tuple[NewDependency, ...] = ()
+    plan_version: PlanVersion | None = None
+    """The version of the plan in which the passages are counted, if a part has any."""
 
 
 @kind("part-linked")
@@ -169,7 +176,13 @@ def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: 
     The lines are recorded before their issues exist, so that they follow edits of the plan from now on.
     """
     split = Split(
-        fact.draft, fact.body, fact.provenance, now, fact.parts, dependencies=fact.dependencies
+        fact.draft,
+        fact.body,
+        fact.provenance,
+        now,
+        fact.parts,
+        dependencies=fact.dependencies,
+        plan_version=fact.plan_version,
     )
     SPLITS.put(branch, fact.item, split, index)
     entries = PLAN_ENTRIES.of(branch).get(fact.item)
@@ -185,6 +198,9 @@ def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instan
     """Mark a part as linked, and record its new issue for the plan's lines that it serves."""
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, at=now), index)
+        if split.plan_version and (passages := split.get_part(fact.key).passages):
+            filed = FiledPassages(fact.item, split.plan_version, passages)
+            FILED_PASSAGES.put(branch, fact.new, filed, index)
     update_split_part(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
     SPLIT_ISSUES.put(branch, fact.new, True, index)
     if (served := FILED_LINES.of(branch).get(fact.item)) is not None:

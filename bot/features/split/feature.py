@@ -1,5 +1,6 @@
 """Declares the rules, folds, writes and workers that splits add to the core, besides those that all drafts have."""
 
+from bot.features.claims.full_texts import FULL_TEXT_READERS
 from bot.features.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
 from bot.features.split import (
     approval,
@@ -12,6 +13,7 @@ from bot.features.split import (
     texts,
     writes,
 )
+from bot.features.split.passages.copying import complete_outline, complete_passages
 from bot.features.split.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose
@@ -48,5 +50,9 @@ SPLITTING = Feature(
     decision_inputs=(approval.NEEDS, rules.NEEDS, line_tracking.NEEDS, recognition.NEEDS),
     workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder),
     final_rules=(rules.list_split_actions,),
-    extensions=(Extension(PURPOSES, _PURPOSE),),
+    extensions=(
+        Extension(PURPOSES, _PURPOSE),
+        Extension(FULL_TEXT_READERS, complete_passages),
+        Extension(FULL_TEXT_READERS, complete_outline),
+    ),
 )

@@ -4,7 +4,8 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, Verdict
+from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, Passage, Verdict
+from bot.features.drafts.proposal_check import find_text_flaw
 from bot.features.split.texts import TEXTS, render_split_problem
 from bot.features.split.verify import ProposalFlaw, ProposalProblem
 from bot.orchestrator.say.audience import Audience
@@ -14,6 +15,8 @@ from bot.text.templates import Markdown
 
 MAX_SECTION_CHARS = 4_000
 """The maximum length of the rows under one heading, in code points. Further rows are only counted."""
+MAX_FIRST_WORDS_CHARS = 60
+MAX_LISTED_RANGES = 400
 _VERDICT_ORDER = (Verdict.QUESTION, Verdict.DONE, Verdict.POSTPONED, Verdict.OTHER)
 
 
@@ -22,8 +25,12 @@ def render_left_out_sections(
     problems: Sequence[ProposalProblem],
     brief: Brief,
     audience: Audience,
+    uncovered: Sequence[tuple[Passage, str]],
 ) -> Iterator[str]:
-    """Yield a heading and a list for each verdict that has entries. Dropped issues are in the last list."""
+    """Yield a heading and a list for each verdict that has entries.
+
+    The last list also has the dropped issues, and the ``uncovered`` passages with their first words.
+    """
     texts = TEXTS[audience.language]
     lines: dict[str, str] = {line.id: line.words for line in brief.theory}
     rows: dict[Verdict, list[str]] = {verdict: [] for verdict in _VERDICT_ORDER}
@@ -40,11 +47,34 @@ def render_left_out_sections(
     for verdict, all_rows in rows.items():
         is_last = verdict is Verdict.OTHER
         shown_rows = take_rows_that_fit(all_rows, MAX_SECTION_CHARS)
-        if omitted_count := len(all_rows) - len(shown_rows) + (brief.omitted if is_last else 0):
+        if omitted_count := len(all_rows) - len(shown_rows):
             shown_rows.append(f"- {texts.more(count=omitted_count)}")
+        if is_last:
+            shown_rows += _render_passage_rows(uncovered, audience)
         if shown_rows:
             yield f"### {texts.left_out() if is_last else texts.verdict_title(verdict=verdict.value)}"
             yield "\n".join(shown_rows)
+
+
+def _render_passage_rows(uncovered: Sequence[tuple[Passage, str]], audience: Audience) -> list[str]:
+    """Render a row for each passage. Those that do not fit share one row, which has only their numbers."""
+    texts = TEXTS[audience.language]
+    rows = list[str]()
+    for passage, first_words in uncovered:
+        words = render_as_code(first_words, MAX_FIRST_WORDS_CHARS)
+        row = texts.passage_left_out(
+            numbers=Markdown(str(passage)),
+            words="" if find_text_flaw(words) else words,
+            several=passage.last > passage.first,
+        )
+        rows.append(f"- {row}")
+    rows = take_rows_that_fit(rows, MAX_SECTION_CHARS)
+    if rest := [str(passage) for passage, _ in uncovered[len(rows) :]]:
+        numbers = Markdown(", ".join(rest[:MAX_LISTED_RANGES]))
+        rows.append(f"- {texts.passage_left_out(numbers=numbers, words='', several=True)}")
+    if len(rest) > MAX_LISTED_RANGES:
+        rows.append(f"- {texts.more(count=len(rest) - MAX_LISTED_RANGES)}")
+    return rows
 
 
 def _render_left_out_row(entry: LeftOut, words: str, audience: Audience) -> Markdown:
@@ -59,6 +89,6 @@ def _render_left_out_row(entry: LeftOut, words: str, audience: Audience) -> Mark
     )
 
 
-def render_as_code(words: str) -> Markdown:
+def render_as_code(words: str, max_chars: int = MAX_QUOTE_LENGTH) -> Markdown:
     """Return ``words`` as inline code, without anything that looks like the start of an HTML comment."""
-    return Markdown(quote_as_code(re.sub("<[!?]+", "<", words), MAX_QUOTE_LENGTH))
+    return Markdown(quote_as_code(re.sub("<[!?]+", "<", words), max_chars))

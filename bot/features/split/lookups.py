@@ -34,6 +34,7 @@ from bot.features.split.code.readings import FileLookupRecords
 from bot.features.split.code.tools import CodeTools
 from bot.features.split.dependency_check import advise_on_dependencies
 from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
+from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import ProposalFlaw, ProposalProblem, VerifiedProposal
 from bot.github import reader
@@ -53,7 +54,6 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
 from bot.text.plain import to_plain_line, truncate_line
 from bot.text.relations import build_grammar_settings
-from bot.text.section import strip_sections
 from bot.text.templates import Markdown
 from bot.text.tfidf import MAX_BODY_CHARS, TfidfIndex, count_terms
 from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
@@ -77,7 +77,8 @@ _PLANNER_ADVICE = {
     ProposalFlaw.TOO_LONG: f"A title has at most {MAX_PROPOSED_TITLE_LENGTH} characters "
     f"and a body {MAX_PROPOSED_BODY_LENGTH}; "
     f"an issue has at most {verify.MAX_SKILLS_PER_ISSUE} skills and {verify.MAX_NEEDS_PER_ISSUE} needs.",
-    ProposalFlaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues, and list the other lines as left out.",
+    ProposalFlaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues. Group the work into larger ones.",
+    ProposalFlaw.PASSAGES: "Each of its passages must be a range of the plan's line numbers, from first to last.",
     ProposalFlaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
     ProposalFlaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
     "proposal, and items that you were shown, each with its repository.",
@@ -255,15 +256,13 @@ class SplitLookups(TextTrustChecker):
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
         _, body = await self.attribute_title_and_body(self._plan)
-        text = replace(body, source=strip_sections(body.source or "")).get_readable_text()
+        text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
         work = tuple(
             [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
         )
         omitted = len(lines) - len(theory)
         base_brief = replace(base_brief, reads_code=self._context.limits.model_reads_code)
-        return replace(
-            base_brief, theory=theory, work=work, omitted=omitted, text=(text or "").strip()
-        )
+        return replace(base_brief, theory=theory, work=work, omitted=omitted, text=text)
 
     async def answer_question(self, brief: Brief, question: LookupQuestion) -> str:
         """Answer one call of a crew's tool, as JSON. This implements ``Job.ask``."""

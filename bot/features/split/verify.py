@@ -25,6 +25,8 @@ from bot.crews.proposal import (
     Verdict,
 )
 from bot.features.split.inheritance import inherit_needs, list_absent_needs
+from bot.features.split.passages.ranges import is_in_plan, join_ranges
+from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.wording import (
     contains_whole_words,
     do_titles_differ_in_meaning,
@@ -97,6 +99,8 @@ class ProposalFlaw(StrEnum):
     HIDDEN_NAME = "hidden-name"
     PRIVATE_CODE = "private-code"
     UNCOVERED = "uncovered"
+    PASSAGES = "passages"
+    """The issue names a passage that the plan does not have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,6 +139,8 @@ class VerifiedProposal:
     problems: tuple[ProposalProblem, ...]
     dependencies: tuple[ProposedDependency, ...] = ()
     """The proposed dependencies. Only their reasons are verified here; ``dependency_check.py`` does the rest."""
+    proposed_count: int = 0
+    """The number of issues before any was dropped."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,7 +215,9 @@ def verify_proposal(
         replace(dependency, why=verifier.sanitize_reason(dependency.why))
         for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
     )
-    return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies)
+    return VerifiedProposal(
+        issues, left_out, tuple(dict.fromkeys(problems)), dependencies, len(proposal.issues)
+    )
 
 
 def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> list[CheckedIssue]:
@@ -339,6 +347,7 @@ class _ProposalVerifier:
         self._destinations = {
             *list_destination_repos(brief.target, audience)
         } - findings.repos_without_issues
+        self._plan_lines = read_whole_plan(brief.target, audience).lines
         self._quotable_text = join_quotable_texts(brief)
         self._quotable_words = normalize_to_words(self._quotable_text)
 
@@ -430,6 +439,7 @@ class _ProposalVerifier:
             needs=(*after, *(str(audience.render_short_name(item)) for item in items)),
             quote=sanitize_quotation(issue.quote) if self._is_quote_from_plan(issue.quote) else "",
             lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
+            passages=join_ranges(issue.passages, self._plan_lines),
         )
         return CheckedIssue(cleaned, repo, after, items)
 
@@ -530,6 +540,8 @@ class _ProposalVerifier:
             and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)
         ):
             yield ProposalFlaw.MALFORMED
+        if not all(is_in_plan(passage, self._plan_lines) for passage in issue.passages):
+            yield ProposalFlaw.PASSAGES
         is_models_task_for_agent = self._by_model and not issue.is_manual
         if is_models_task_for_agent and not self._is_quote_from_plan(issue.quote):
             yield ProposalFlaw.NO_QUOTE

@@ -1,7 +1,8 @@
 """Renders the text of a split proposal: from a crew's answer, or else with one issue for each open line."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import chain
 
 from bot.crews.brief import Brief
 from bot.crews.findings import counts_as_work
@@ -10,10 +11,14 @@ from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal
 from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import comment
 from bot.features.split.left_out import render_as_code, render_left_out_sections
 from bot.features.split.lookups import map_open_lines_to_starts
+from bot.features.split.passages.copying import do_passages_add_to
+from bot.features.split.passages.coverage import PlanCoverage
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
+from bot.features.split.summaries import list_shorter_forms
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import (
     CheckedIssue,
@@ -31,6 +36,7 @@ from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.visibility import may_show_code
 from bot.text.markdown.blocks import find_line_number
 from bot.text.plan.steps import has_manual_mark
 from bot.text.templates import Markdown
@@ -39,6 +45,8 @@ from bot.work.listing import build_plan_entry_listing
 
 COMMENT_PADDING = "." * 2_000
 """Filler that stands in for the rest of the comment when ecos checks whether a proposal fits."""
+MAX_PROPOSAL_CHARS = 54_000
+"""The maximum length of a proposal. The rest of a comment is for missing dependencies and people's edits."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,6 +113,7 @@ class _ProposalRenderer:
         self._words_by_line = {fact.id: fact.words for fact in brief.theory}
         self._start_by_line = map_open_lines_to_starts(brief, audience)
         """The offset of each open line in the plan's description."""
+        self._coverage = PlanCoverage(brief, audience)
 
     def render_from_lines(self, signature: Markdown) -> RenderedProposal:
         """Render a proposal without a model, with issues that are made from the plan's open lines.
@@ -170,65 +179,125 @@ class _ProposalRenderer:
         possible_duplicates: Mapping[str, IssueId],
         unticked_keys: Collection[str] = (),
     ) -> RenderedProposal:
-        """Render the whole proposal, dropping issues from the end until it fits into a comment.
+        """Render the whole proposal. Raise ``NoDraft`` if one comment cannot hold all its issues.
 
         ``possible_duplicates`` maps the key of an issue to existing work that may be the same. Those issues
         are left unticked, and so are the ones in ``unticked_keys``.
         """
+        refusal = NoDraft(CrewFault.TOO_LONG, issue_count=verified.proposed_count)
+        if verified.proposed_count > MAX_PROPOSED_ISSUES:
+            raise refusal
+        issues, problems = self._drop_issues_with_markup(verified)
+        if not issues and not any(entry.why for entry in verified.left_out):
+            return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
+        issues, written = self._complete_issues(issues, verified.left_out)
+        if hold_reasons := [*self._list_reasons_to_hold_plan()]:
+            unticked_keys = [issue.key for issue in written]
+        opening = (
+            f"## {self._say.title()}\n\n{signature}",
+            *self._describe_manual_steps(written),
+            *self._warn_of_external_urls(issues),
+            *self._explain_missing_copies(issues),
+            *hold_reasons,
+        )
+        closing = [*self._render_left_out_lines(issues, verified, problems)]
+        repeated = {
+            checked.issue.key: item
+            for checked in issues
+            if (item := self._coverage.find_repeated_issue(checked.issue))
+        }
+        link_item = self._audience.render_item_link
+        remarks = {
+            key: self._say.may_exist(name=link_item(item))
+            for key, item in possible_duplicates.items()
+        }
+        remarks |= {
+            key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()
+        }
+        cites = self._list_cites(
+            issues, verified, (*possible_duplicates.values(), *repeated.values())
+        )
+        for middle in self._list_forms_of_issues(issues, written, remarks, unticked_keys):
+            text = "\n\n".join((*opening, *middle, *closing))
+            if len(text) <= MAX_PROPOSAL_CHARS and not find_placement_flaw(text, COMMENT_PADDING):
+                return RenderedProposal(text, DraftAuthorKind.TEMPLATE, None, cites)
+        raise refusal
+
+    def _drop_issues_with_markup(
+        self, verified: VerifiedProposal
+    ) -> tuple[list[CheckedIssue], list[ProposalProblem]]:
+        """Return the issues without those that would make each edit of the proposal invalid, and all problems."""
         issues = [*map(self._add_line_requirements, verified.issues)]
         problems = [*verified.problems]
         for checked in tuple(issues):
-            written = self._to_comment_issue(checked)
-            markdown = (
-                f"{comment.render_checklist_row(written, ticked=True)}\n\n"
-                f"{self._render_issue_details(checked, {})}"
-            )
-            if (
-                find_text_flaw(markdown) is not None
-            ):  # it would make each edit of the proposal invalid
-                issues = drop_issue(checked.issue.key, issues, self._audience)
-                problems.append(ProposalProblem(checked.issue.key, ProposalFlaw.MARKUP))
-        if hold_reasons := [*self._list_reasons_to_hold_plan()]:
-            unticked_keys = [checked.issue.key for checked in issues]
-        has_verdicts = any(entry.why for entry in verified.left_out)
-        while issues or has_verdicts:
-            parts = (
-                f"## {self._say.title()}\n\n{signature}",
-                *self._describe_manual_steps(issues),
-                *self._warn_of_external_urls(issues),
-                *hold_reasons,
-                *(
-                    self._render_issues(issues, possible_duplicates, unticked_keys)
-                    if issues
-                    else [self._say.no_issue()]
-                ),
-                *self._render_left_out_lines(issues, verified, problems),
-            )
-            if find_placement_flaw(text := "\n\n".join(parts), COMMENT_PADDING) is None:
-                cited_repos = (
-                    *(checked.repo for checked in issues),
-                    *self._find_repos_of_cited_files(verified),
-                )
-                repos = (IssueId(repo, 0) for repo in cited_repos)
-                named_items = (
-                    *possible_duplicates.values(),
-                    *(problem.item for problem in problems if problem.item),
-                )
-                blockers = (item for checked in issues for item in checked.waits_for)
-                return RenderedProposal(
-                    text,
-                    DraftAuthorKind.TEMPLATE,
-                    None,
-                    tuple(sorted({*repos, *named_items, *blockers})),
-                )
-            if not issues:
-                break
-            problems.append(ProposalProblem(issues.pop().issue.key, ProposalFlaw.TOO_MANY))
-        return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
+            written = self._to_comment_issue(checked, ())
+            row = comment.render_checklist_row(written, ticked=True)
+            block = self._render_issue_details(written, checked.issue.quote)
+            if find_text_flaw(f"{row}\n\n{block}") is not None:
+                issues = drop_issue(written.key, issues, self._audience)
+                problems.append(ProposalProblem(written.key, ProposalFlaw.MARKUP))
+        return issues, problems
 
-    def _describe_manual_steps(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+    def _complete_issues(
+        self, issues: Sequence[CheckedIssue], left_out: Sequence[LeftOut]
+    ) -> tuple[list[CheckedIssue], list[comment.WrittenIssue]]:
+        """Return ``issues`` with all their passages and open lines, and the same as the comment shows them."""
+        proposed = [
+            replace(checked.issue, passages=self._coverage.choose_passages(checked.issue))
+            for checked in issues
+        ]
+        starts = self._coverage.assign_open_lines(proposed, left_out)
+        completed = list[CheckedIssue]()
+        for checked, issue in zip(issues, proposed, strict=True):
+            lines = (
+                line for line, start in self._start_by_line.items() if start in starts[issue.key]
+            )
+            with_lines = replace(checked, issue=replace(issue, lines=tuple(lines)))
+            completed.append(self._add_line_requirements(with_lines))
+        written = [
+            self._to_comment_issue(checked, starts[checked.issue.key]) for checked in completed
+        ]
+        return completed, written
+
+    def _list_cites(
+        self, issues: Sequence[CheckedIssue], verified: VerifiedProposal, similar: Iterable[IssueId]
+    ) -> tuple[IssueId, ...]:
+        """List the repositories and items that the proposal names."""
+        repos = (*(checked.repo for checked in issues), *self._find_repos_of_cited_files(verified))
+        cites = {IssueId(repo, 0) for repo in repos}
+        cites.update(similar, (problem.item for problem in verified.problems if problem.item))
+        cites.update(item for checked in issues for item in checked.waits_for)
+        return tuple(sorted(cites))
+
+    @property
+    def _may_name_passages(self) -> bool:
+        """Whether ecos has the whole plan, and agents may read it. An approver sees only a passage's numbers."""
+        return bool(self._brief.text) and not self._coverage.whole.lacks_file
+
+    def _may_copy_into(self, repo: RepoId) -> bool:
+        return self._may_name_passages and may_show_code(
+            self._audience.state, self._brief.target.repo, repo
+        )
+
+    def _explain_missing_copies(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+        """Yield a remark if some issues will not get their passages."""
+        whole = self._coverage.whole
+        keys = [
+            checked.issue.key
+            for checked in issues
+            if not self._may_copy_into(checked.repo)
+            and do_passages_add_to(checked.issue.body, checked.issue.passages, whole)
+        ]
+        if whole.lacks_file:
+            yield self._say.file_missing()
+        elif keys and not self._brief.text:
+            yield self._say.no_copy_unapproved()
+        elif keys:
+            yield self._say.no_copy_for_readers(names=", ".join(keys))
+
+    def _describe_manual_steps(self, issues: Sequence[comment.WrittenIssue]) -> Iterator[str]:
         """Yield a remark that names the manual steps among ``issues``, if there are any."""
-        keys = [issue.key for issue in map(self._to_comment_issue, issues) if issue.is_manual]
+        keys = [issue.key for issue in issues if issue.is_manual]
         if keys:
             yield self._say.manual_steps(names=", ".join(keys), several=len(keys) > 1)
 
@@ -255,56 +324,73 @@ class _ProposalRenderer:
                 if repo := resolve_repository_name(file.rpartition(":")[0], self._audience):
                     yield repo
 
-    def _render_issues(
+    def _list_forms_of_issues(
         self,
         issues: Sequence[CheckedIssue],
-        possible_duplicates: Mapping[str, IssueId],
+        written: Sequence[comment.WrittenIssue],
+        remarks: Mapping[str, str],
         unticked_keys: Collection[str],
-    ) -> Iterator[str]:
-        """Yield the paragraphs on the proposed issues: the checklist, the dependency graph, help, and each
-        issue's details.
+    ) -> Iterator[Sequence[str]]:
+        """Yield the paragraphs on the issues: in full, then without graph and quotes, then with ever shorter bodies.
+
+        ``remarks`` says, by the key of an issue, why it is not ticked.
         """
-        audience = self._audience
-        written = [*map(self._to_comment_issue, issues)]
+        if not issues:
+            yield [self._say.no_issue()]
+            return
         unticked_before = get_unticked_titles(self._brief.wish)
         unticked = {
-            *possible_duplicates,
+            *remarks,
             *unticked_keys,
             *(issue.key for issue in written if unticked_before.get(issue.key) == issue.title),
         }
-        yield "\n".join(
+        checklist = "\n".join(
             comment.render_checklist_row(issue, ticked=issue.key not in unticked)
             for issue in written
         )
-        labels = {issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in written}
+        editing_help = comment.render_editing_help(self._say, self._audience.language)
+        blocks = [
+            self._render_issue_details(issue, checked.issue.quote, remarks.get(issue.key))
+            for checked, issue in zip(issues, written, strict=True)
+        ]
+        yield [checklist, *self._render_graph(issues), editing_help, *blocks]
+        keys_with_copy = {
+            checked.issue.key
+            for checked in issues
+            if checked.issue.passages and self._may_copy_into(checked.repo)
+        }
+        for form in chain([written], list_shorter_forms(written, keys_with_copy)):
+            names = ", ".join(issue.key for issue in form if issue not in written)
+            notes = [self._say.shortened(names=names)] if names else []
+            blocks = [
+                self._render_issue_details(issue, "", remarks.get(issue.key)) for issue in form
+            ]
+            yield [*notes, checklist, editing_help, *blocks]
+
+    def _render_graph(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+        """Yield the graph of the dependencies with its caption, unless it could show only some of them."""
+        audience = self._audience
+        proposed = [checked.issue for checked in issues]
+        labels = {issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in proposed}
         for item in (item for checked in issues for item in checked.waits_for):
             name = str(audience.render_short_name(item))
             labels[name] = f"{name} {audience.get_title_text(item) or ''}"
-        yield mermaid.render_label_flowchart(
-            labels, [(need, issue.key) for issue in written for need in issue.needs]
-        )
-        yield f"<sub>{self._say.graph_caption()}</sub>"
-        yield comment.render_editing_help(self._say, audience.language)
-        yield from (self._render_issue_details(checked, possible_duplicates) for checked in issues)
+        arrows = [(need, issue.key) for issue in proposed for need in issue.needs]
+        if len(labels) <= mermaid.MAX_NODES and len(arrows) <= mermaid.MAX_EDGES:
+            yield mermaid.render_label_flowchart(labels, arrows)
+            yield f"<sub>{self._say.graph_caption()}</sub>"
 
     def _render_issue_details(
-        self, checked: CheckedIssue, possible_duplicates: Mapping[str, IssueId]
+        self, issue: comment.WrittenIssue, quote: str, remark: str | None = None
     ) -> str:
-        remarks = (
-            [self._say.serves(words=render_as_code(checked.issue.quote))]
-            if checked.issue.quote
-            else []
-        )
-        if (item := possible_duplicates.get(checked.issue.key)) is not None:
-            remarks.append(self._say.may_exist(name=self._audience.render_item_link(item)))
-        return comment.render_issue_block(
-            self._to_comment_issue(checked), remarks, self._audience.language
-        )
+        remarks = (quote and self._say.serves(words=render_as_code(quote)), remark)
+        return comment.render_issue_block(issue, [*filter(None, remarks)], self._audience.language)
 
-    def _to_comment_issue(self, checked: CheckedIssue) -> comment.WrittenIssue:
-        """Convert a checked issue to the form in which the comment shows it, with line numbers in place of line ids."""
+    def _to_comment_issue(
+        self, checked: CheckedIssue, starts: Iterable[int]
+    ) -> comment.WrittenIssue:
+        """Convert a checked issue, whose open lines begin at ``starts``, to the form in which the comment shows it."""
         issue = checked.issue
-        starts = (self._start_by_line[line] for line in issue.lines if line in self._start_by_line)
         lines = tuple(str(find_line_number(self._source, start) + 1) for start in starts)
         return comment.WrittenIssue(
             key=issue.key,
@@ -315,7 +401,7 @@ class _ProposalRenderer:
             lines=lines,
             body=issue.body,
             is_manual=issue.is_manual or has_manual_mark(issue.title),
-            passages=issue.passages,
+            passages=issue.passages if self._may_name_passages else (),
         )
 
     def _render_left_out_lines(
@@ -328,7 +414,9 @@ class _ProposalRenderer:
         covered = {line for checked in issues for line in checked.issue.lines}
         lines = [line for line in self._words_by_line if line not in covered]
         listed = {entry.line for entry in verified.left_out}
-        entries = (*verified.left_out, *(LeftOut(line, "") for line in lines if line not in listed))
-        yield from render_left_out_sections(entries, problems, self._brief, self._audience)
-        if lines and len(issues) == MAX_PROPOSED_ISSUES:
-            yield self._say.split_again(most=MAX_PROPOSED_ISSUES)
+        entries = [entry for entry in verified.left_out if entry.why or entry.line not in covered]
+        entries += (LeftOut(line, "") for line in lines if line not in listed)
+        uncovered = [*self._coverage.list_uncovered(checked.issue for checked in issues)]
+        yield from render_left_out_sections(
+            entries, problems, self._brief, self._audience, uncovered
+        )

@@ -17,6 +17,8 @@ from bot.features.split.origin import (
     render_hidden_details,
     strip_hidden_details,
 )
+from bot.features.split.passages.copying import append_passages
+from bot.features.split.passages.whole_plan import read_plan_version
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import list_destination_repos
 from bot.frozen import dataclass
@@ -67,6 +69,7 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.repo_settings import get_blocked_label
 from bot.state.views import get_issue_ref
+from bot.state.visibility import may_show_code
 from bot.text.section import strip_sections
 from bot.text.skills import normalize_skill_name
 from bot.text.templates import Markdown
@@ -164,7 +167,15 @@ def _attach_issue_content(
     repository = state.repositories[repo]
     if issue is None or repository.installation is None:
         return task
-    texts = TEXTS[replace(audience, where=repository.snapshot).language]
+    language = replace(audience, where=repository.snapshot).language
+    texts = TEXTS[language]
+    body = issue.body
+    passages = split.get_part(action.key).passages
+    if passages and split.plan_version and may_show_code(state, action.item.repo, repo):
+        whole = read_plan_version(split.plan_version, audience.words)
+        if whole.lacks_file or not whole.text:
+            return task
+        body = append_passages(body, passages, whole, language)
     footer = texts.footer(
         name=Markdown(str(get_issue_ref(state, action.item))),
         draft=split.draft,
@@ -173,7 +184,8 @@ def _attach_issue_content(
     skills = (f"skill:{normalize_skill_name(skill)}" for skill in issue.skills)
     label = MANUAL_STEP_LABEL if issue.is_manual else state.policy.agent_rules.label
     labels = tuple(dict.fromkeys(filter(None, (*skills, label))))
-    body = f"{issue.body}\n\n{texts.manual_note(label=label)}" if issue.is_manual else issue.body
+    if issue.is_manual:
+        body += f"\n\n{texts.manual_note(label=label)}"
     return replace(
         task,
         repo=repository.snapshot.name,

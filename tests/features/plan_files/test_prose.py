@@ -60,8 +60,8 @@ async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
 
     with pytest.raises(UserMistake, match="needs a language model"):
         await require_work(file, has_planner=False)
-    with pytest.raises(UserMistake, match="too long for one issue"):
-        build_plan_text("cards.md", prose + "\nMany words about it.\n" * MAX_PLAN_LINES)
+    long_prose = prose + "\nMany words about it.\n" * MAX_PLAN_LINES
+    assert build_plan_text("cards.md", long_prose).whole_text == long_prose.rstrip()
 
 
 @pytest.mark.long

@@ -218,15 +218,15 @@ def test_step_is_proposed_although_an_issue_outside_the_plan_has_its_title():
     assert comment.parse_proposal(world.tell("/ecos split")).issues == (), "the plan has it now"
 
 
-def test_full_proposal_loses_the_issue_after_a_step_and_not_the_step():
+def test_proposal_that_a_step_takes_beyond_the_limit_is_refused():
     parts = [f"Build part {number}" for number in range(1, MAX_PROPOSED_ISSUES)]
     issues = [propose(f"N{number}", title, f"T{number}") for number, title in enumerate(parts, 1)]
-    issues.append(propose("N15", "Show it", "T16"))
+    issues.append(propose("N50", "Show it", "T51"))
     plan = PLAN.replace("Add half", "\n- [ ] ".join(parts))
 
     world = start_with_crew_answer(answer_with(issues), plan)
 
-    assert list(read_needs(world)) == [*parts, "Release (manual)"]
+    assert "the plan needs 51 issues" in world.list_reply_texts(HERE)[-1]
 
 
 def test_wish_that_rewrites_a_step_keeps_it_manual_and_adds_no_second_one():

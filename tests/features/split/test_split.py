@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal
+from bot.crews.proposal import LeftOut, Proposal
 from bot.features.claims.barriers import find_policy_barrier
 from bot.features.split import comment
 from bot.features.split.facts import SPLITS
@@ -232,19 +232,6 @@ def test_split_files_lines_that_reference_unknown_issues() -> None:
     world.tell("/ecos approve")
 
     assert [issue.title for issue in world.filed()] == lines
-
-
-@long
-def test_a_long_plan_is_split_in_several_proposals() -> None:
-    world = start_with_split_proposal(
-        "".join(f"- [ ] Port module {nth}\n" for nth in range(MAX_PROPOSED_ISSUES + 2))
-    )
-    assert f"at most {MAX_PROPOSED_ISSUES} issues" in world.list_reply_texts(HERE)[-1]
-    for command in ("approve", "split", "approve"):
-        world.tell(f"/ecos {command}")
-
-    numbers = [int(re.findall("[0-9]+", issue.title)[0]) for issue in world.filed()]
-    assert numbers == [*range(MAX_PROPOSED_ISSUES + 2)]
 
 
 @long

@@ -136,13 +136,16 @@ class Claim(Arguments, frozen=True):
     ] = ()
 
 
+MAX_CONTEXT_SIZE = 1_000_000
+
+
 class Context(Arguments, frozen=True):
     """Read an issue with its plan, blockers, comments, notes and pull requests."""
 
     item: Item
     size: Annotated[
         int,
-        Meta(ge=2_000, le=1_000_000, description="characters"),
+        Meta(ge=2_000, le=MAX_CONTEXT_SIZE, description="characters"),
         CommandLineOption("Print at most this many characters. The default is 16000."),
     ] = 16_000
     untrusted: Annotated[

@@ -12,6 +12,7 @@ from bot.api.caller import Caller
 from bot.api.comments import ListedComment, fetch_thread
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
+from bot.features.claims.full_texts import read_full_text
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.earlier_work import list_earlier_work
 from bot.features.claims.tools.finished_blockers import describe_blocker_progress, list_blockers
@@ -20,6 +21,7 @@ from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
+from bot.state.visibility import may_show_code
 from bot.vocabulary import Instant, IssueId, ItemKind
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
@@ -90,6 +92,30 @@ class _ContextCollector:
                 untrusted_entry["text"] = body.strip_hidden_content()
             self.untrusted.append(untrusted_entry)
         return entry
+
+    async def describe_plan(self, plan: IssueId, params: tools.Context) -> tools.ContextEntry:
+        """Return the entry of ``plan`` with its full text. If that would crowd out the rest, say how to get it."""
+        entry = await self.describe_item(plan, with_text=True)
+        full_text = self.read_full_text(plan, entry)
+        if full_text is None or full_text == entry["text"]:
+            return entry
+        if len(full_text) <= params.size // 2 or params.size == tools.MAX_CONTEXT_SIZE:
+            entry["text"] = full_text
+        else:
+            command = f"ecos context '{params.item}' --size {tools.MAX_CONTEXT_SIZE}"
+            entry["text"] = f"This plan is shortened. `{command}` has all of it.\n\n{entry['text']}"
+        return entry
+
+    def read_full_text(self, item: IssueId, entry: tools.ContextEntry) -> str | None:
+        """Return the full text behind the description in ``entry``, if there is one that the caller may read."""
+        caller = self.caller
+        description = entry.get("text")
+        own_issue = caller.grant.only
+        if not description or (
+            own_issue and not may_show_code(caller.state, item.repo, own_issue.repo)
+        ):
+            return None
+        return read_full_text(item, description, caller.state, caller.get_stored_text)
 
     async def describe_items(
         self, list_name: str, items: Iterable[IssueId]
@@ -210,6 +236,9 @@ async def build_context_report(
     parents = sorted(work.find_parents(item))
     nearest_plans = [*dict.fromkeys(parents + plans)][:MAX_PLANS]
     issue = await collector.describe_item(item, with_text=True)
+    if full_text := collector.read_full_text(item, issue):
+        # A runner's agent gets its passages whole, so they are put in after the shortening.
+        issue["text"] = "" if caller.grant.only else full_text
     result = cast("tools.ContextReport", {"ok": True, **issue, **caller.describe_status(item)})
     other_issues: list[IssueId] = []
     if joined_pull := find_joined_pull(item, state):
@@ -218,7 +247,7 @@ async def build_context_report(
             await collector.describe_item(other, with_text=True) for other in other_issues
         ]
     result["questions"] = await list_questions_and_answers(caller, item)
-    result["plan"] = [await collector.describe_item(plan, with_text=True) for plan in nearest_plans]
+    result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
     result["plan_comments"] = await collector.list_plan_comments(nearest_plans)
     blockers = list_blockers(item, other_issues, work)
     result["blockers"] = await collector.describe_blockers(blockers, work)
@@ -242,6 +271,8 @@ async def build_context_report(
     truncate_result(
         cast("JsonObject", result), params.size - COMMENT_COUNT_CHARS, lists, ("text", "title")
     )
+    if full_text and caller.grant.only:
+        result["text"] = full_text
     if count := result["left_out"].get("decisions"):
         result["left_out"].setdefault("comments", count)
     return result

@@ -19,7 +19,8 @@ from bot.vocabulary import DraftId, IssueId
 class NoDraft(Exception):
     """Raised when a draft cannot be made. ``fault`` says why."""
 
-    def __init__(self, fault: CrewFault, trouble: str | None = None) -> None:
+    def __init__(self, fault: CrewFault, trouble: str | None = None, issue_count: int = 0) -> None:
+        self.issue_count = issue_count
         self.fault = fault
         self.trouble = trouble
 
@@ -74,7 +75,9 @@ class DraftWriter(FeatureWorker):
         try:
             await self._write_draft(name)
         except NoDraft as no_draft:
-            await self._end_draft_with_fault(name, no_draft.fault, no_draft.trouble)
+            await self._end_draft_with_fault(
+                name, no_draft.fault, no_draft.trouble, no_draft.issue_count
+            )
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
             await self._end_draft_with_fault(name, CrewFault.BROKEN)
@@ -84,12 +87,19 @@ class DraftWriter(FeatureWorker):
         raise NotImplementedError
 
     async def _end_draft_with_fault(
-        self, name: DraftId, fault: CrewFault, trouble: str | None = None
+        self, name: DraftId, fault: CrewFault, trouble: str | None = None, issue_count: int = 0
     ) -> None:
         draft = self._get_unwritten_draft(name)
         if draft is not None:
             failure_report = CrewReported(
-                name, draft.item, DraftAuthorKind.TEMPLATE, None, None, trouble=trouble, fault=fault
+                name,
+                draft.item,
+                DraftAuthorKind.TEMPLATE,
+                None,
+                None,
+                trouble=trouble,
+                fault=fault,
+                issue_count=issue_count,
             )
             await self._log_report(failure_report)
 

@@ -3,7 +3,7 @@
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
-from bot.features.plan_files.master_issue import PlanFile, find_master_issue
+from bot.features.plan_files.master_issue import PlanFile, find_master_issue, is_up_to_date
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.reading import read_plan_file, require_work
 from bot.features.plan_files.service.writing import require_open_issue, write_master_issue
@@ -79,7 +79,7 @@ def _build_preview(caller: Caller, file: PlanFile) -> MasterIssuePreview:
     state = caller.state
     plan = file.plan
     issue = find_master_issue(file, state, caller.get_stored_text)
-    is_changed = issue is None or issue.mark.version != plan.version
+    is_changed = issue is None or not is_up_to_date(issue, file, state, caller.get_stored_text)
     if issue is not None and is_changed:
         require_open_issue(issue, file, state)
     repo = issue.item.repo if issue else file.target

@@ -59,7 +59,11 @@ async def read_plan_file(
 
 async def require_work(file: PlanFile, *, has_planner: bool) -> int:
     """Raise UserMistake if ``file`` is written in prose, and there is no model to split it."""
-    if file.path and not has_planner and not await asyncio.to_thread(lists_work, file.plan.text):
+    if (
+        file.path
+        and not has_planner
+        and not await asyncio.to_thread(lists_work, file.plan.whole_text)
+    ):
         raise FileRefused(
             file.path,
             FileRefusalReason.NEEDS_MODEL,

@@ -8,11 +8,15 @@ from bot.features.plan_files.master_issue import (
     MasterIssue,
     PlanFile,
     find_master_issue,
+    is_up_to_date,
     render_description,
 )
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.rules import PlanFileRead
 from bot.features.plan_files.service.reading import read_plan_file, require_work
+from bot.features.plan_files.stored_text import PlanTextSent
+from bot.features.split.passages.tables import StoredFile
+from bot.features.split.passages.whole_plan import encode_file_text
 from bot.features.split.planner_choice import has_planner
 from bot.github import reader
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
@@ -58,7 +62,7 @@ async def split_file(
             FileRefusalReason.ISSUE_MOVED,
             "its issue has moved to another repository. Use `ecos split`",
         )
-    if issue is not None and issue.mark.version == file.plan.version:
+    if issue is not None and is_up_to_date(issue, file, state, calls.ports.history.get_text):
         return issue.item
     item = await write_master_issue(calls, by, file)
     await calls.submit_and_await_decision(DashboardCommandSubmitted(item, by, ("split",)))
@@ -114,6 +118,8 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
                 f"somebody has just edited {name}. Ask again in a minute",
             )
         await calls.replica.wait_until(lambda: _has_file_version(find_issue(), file))
+    if file.plan.file_text:
+        await _store_file_text(calls, file, issue.item)
     if issue.item not in TRACKED_MASTERS.of(calls.replica.state):
         await calls.submit_and_await_decision(DashboardCommandSubmitted(issue.item, by, ("track",)))
     # A text that ecos wrote states no links, so they are made by commands in the person's name.
@@ -124,6 +130,14 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
             DashboardCommandSubmitted(issue.item, by, link_command)
         )
     return issue.item
+
+
+async def _store_file_text(calls: Calls, file: PlanFile, item: IssueId) -> None:
+    plan = file.plan
+    text = calls.build_text(encode_file_text(plan.file_text, {*plan.omitted_lines}), item)
+    await calls.submit_and_await_decision(
+        PlanTextSent(item, StoredFile(plan.version, text.id)), text
+    )
 
 
 def _list_named_work(plan: IssueId, state: State) -> set[IssueId]:

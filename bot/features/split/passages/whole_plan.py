@@ -24,6 +24,7 @@ from bot.vocabulary import IssueId
 _SHOWN = " "
 _OMITTED = "+"
 _SOURCE_FOOTER = compile_lazily(r"> .*`[0-9a-f]{7}`")
+_OUTLINE_REMARK = compile_lazily("too long for an issue|trop long pour une issue")
 _ESCAPES = str.maketrans("№", "#", "\\`")
 
 
@@ -37,6 +38,10 @@ class WholePlan:
     """What people wrote in the master issue. The offsets of the plan's entries refer to it."""
     line_by_description_line: Mapping[int, int]
     """For the number of each line of ``description``, the number of that line in ``text``."""
+    is_outline: bool = False
+    """Whether the description is only the outline of a file."""
+    lacks_file: bool = False
+    """Whether ``text`` is only that outline too, since the file's text is erased or was never stored."""
 
     @cached_property
     def lines(self) -> Sequence[str]:
@@ -67,8 +72,11 @@ def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
     description = strip_sections(get_text(version.description) if version.description else None)
     lines = blank_hidden_text(normalize_newlines(description)).split("\n")
     numbered: Sequence[tuple[int | None, str]] = [*enumerate(lines, start=1)]
+    is_outline = False
+    stored_text = None
     if mark := parse_source_file_mark(description):
         if footers := [index for index, line in enumerate(lines) if _SOURCE_FOOTER.match(line)]:
+            is_outline = _OUTLINE_REMARK.search(lines[footers[-1]]) is not None
             lines[footers[-1]] = ""
         file = version.file
         stored_text = get_text(file.text) if file and file.version == mark.version else None
@@ -79,20 +87,17 @@ def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
         line_by_description_line={
             origin: number for number, (origin, _) in enumerate(numbered, start=1) if origin
         },
+        is_outline=is_outline,
+        lacks_file=is_outline and stored_text is None,
     )
 
 
-def encode_file_text(text: str, shown_indices: Container[int]) -> str:
+def encode_file_text(text: str, omitted_indices: Container[int]) -> str:
     """Return a file's ``text`` as it is stored: a sign before each line says whether the master issue shows it."""
     return "\n".join(
-        (_SHOWN if index in shown_indices else _OMITTED) + line
+        (_OMITTED if index in omitted_indices else _SHOWN) + line
         for index, line in enumerate(text.split("\n"))
     )
-
-
-def decode_file_text(stored_text: str) -> str:
-    """Return the text that :func:`encode_file_text` got."""
-    return "\n".join(line[1:] for line in stored_text.split("\n"))
 
 
 def _restore_file_lines(

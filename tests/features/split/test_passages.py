@@ -1,0 +1,150 @@
+"""A proposal names passages of the plan, filing copies them, and ecos lists those that no issue has."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.crews.port import Finished
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, Passage, Proposal
+from bot.features.split.comment import parse_proposal
+from bot.features.split.passages.filed import follow_lines
+from bot.features.split.wording import read_rendered_markdown
+from bot.lab.sandbox import acts
+from bot.record.draft import DraftAuthorKind
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.vocabulary import Visibility
+from bot.work.reasons import Status
+from bot.work.status import build_work_for_readers
+from tests.features.split.split_harness import (
+    FIRST,
+    HERE,
+    WAZAA,
+    SplitHarness,
+    long,
+    start_with_crew_answer,
+)
+from tests.replica.harness import build_test_policy
+
+PASSAGE = """## Measure
+
+<task>Export the rate from meter/__init__.py</task>
+
+```python
+<!-- ecos -->
+rate = count / seconds
+```
+
+Ask @paul. See FLUENCE#20. Closes DevTools#162.
+
+- [ ] Count the calls"""
+PLAN = f"We need to know how fast agents are.<!-- a\nsecret -->\n\n{PASSAGE}\n\n## Colours\n\nAll is blue."
+MEASURE = replace(FIRST, repository="WAZAA", lines=(), passages=(Passage(1, 15),))
+TASK_WITH_CODE = "- [ ] FLUENCE: Count the calls\n  ```\n  rate = count / seconds\n  ```\n"
+
+
+def propose(*issues):
+    answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal(issues, ()))
+    return start_with_crew_answer(answer, PLAN)
+
+
+@pytest.mark.parametrize("ending", ["", "\n\n```\nopen"], ids=["plain", "open fence"])
+def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
+    world = propose(replace(MEASURE, body=MEASURE.body + ending))
+    left_out = world.proposal().body.partition("### Left out\n\n")[2].splitlines()
+    assert [row for row in left_out if row.startswith("- ")] == ["- Lines 17-19: `Colours`"]
+
+    world.tell("/ecos approve")
+
+    (issue,) = world.filed()
+    assert PASSAGE.replace("-- ecos", "--  ecos") in issue.body
+    assert "secret" not in issue.body
+    assert "paul" not in read_rendered_markdown(issue.body)[0]
+    item = world.id(f"WAZAA#{issue.at.number}")
+    assert item not in PLAN_ENTRIES.of(world.state)
+    assert {link.target for link in world.state.list_links_in_effect(item)} == {world.id(HERE)}
+    assert build_work_for_readers(world.state, None).get_status(item) is Status.READY
+    assert world.counts()[1] == 0
+
+
+def test_passage_is_not_copied_where_readers_may_not_see_the_plan():
+    world = SplitHarness(policy=build_test_policy(trust=[["gerivdb/WAZAA", "gerivdb/FLUENCE"]]))
+    world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))
+    world.rewrite("anna", HERE, TASK_WITH_CODE)
+
+    assert "No passage is copied into N1" in world.tell("/ecos split")
+    world.tell("/ecos approve")
+
+    assert ["seconds" in issue.body for issue in world.filed()] == [False]
+
+
+def test_passage_of_an_outsiders_plan_is_not_copied():
+    world = SplitHarness()
+    plan = world.open("rita", "WAZAA", "Speed", TASK_WITH_CODE)
+
+    assert "no maintainer wrote or approved" in world.tell("/ecos split", where=plan)
+    world.tell("/ecos approve", where=plan)
+
+    assert ["seconds" in issue.body for issue in world.filed()] == [False]
+
+
+@long
+def test_second_split_unticks_an_issue_for_filed_passages_until_they_are_undone():
+    world = propose(MEASURE)
+    world.change(("N1 `Measure load`", "N1 `Add a meter`"))
+    world.tell("/ecos approve")
+
+    assert "was filed for its passages" in world.tell("/ecos split")
+    assert not parse_proposal(world.proposal().body).issues
+
+    world.tell("/ecos reject")
+    assert "is closed as not planned" in world.tell("/ecos undo split")
+    assert "- [x] N1" in world.tell("/ecos split")
+
+
+def test_lines_are_followed_when_they_move_or_are_reworded():
+    old = ["# A", "store all the cards", "# B", "show it", "gone"]
+    new = ["show it", "", "# A", "store all the gift cards", "# B", "other"]
+
+    assert dict(follow_lines(old, new)) == {1: 3, 2: 4, 3: 5, 4: 1}
+
+
+@long
+@pytest.mark.parametrize("value", ["90-99", "9-3", "0", "all"])
+def test_approval_refuses_a_passage_that_the_plan_lacks(value):
+    world = propose(MEASURE)
+    world.change(("passages: 1-15", f"passages: {value}"))
+
+    assert "nothing was filed" in world.tell("/ecos approve")
+
+
+@long
+def test_passage_that_ends_inside_code_gets_all_of_it():
+    world = propose(replace(MEASURE, passages=(Passage(4, 9),)))
+
+    assert "passages: 4-11" in world.proposal().body
+
+
+def propose_many(count):
+    body = "- Ask `the @team and <them>` first.\n" * 50
+    issues = (
+        replace(MEASURE, key=f"N{number}", title=f"Port module {number}", body=body)
+        for number in range(1, count + 1)
+    )
+    return propose(*issues)
+
+
+@long
+def test_fifty_long_issues_fit_into_one_comment_and_are_filed_by_one_approval():
+    world = propose_many(MAX_PROPOSED_ISSUES)
+    assert "shortened the bodies of N1, N2" in world.proposal().body
+
+    world.tell("/ecos approve")
+
+    assert ["rate = count" in issue.body for issue in world.filed()] == [True] * 50
+
+
+def test_split_beyond_the_limit_is_refused_and_proposes_nothing():
+    world = propose_many(MAX_PROPOSED_ISSUES + 1)
+
+    assert "needs 51 issues, but a proposal has at most 50" in world.list_reply_texts(HERE)[-1]
+    assert not any("N1" in reply for reply in world.list_reply_texts(HERE))
