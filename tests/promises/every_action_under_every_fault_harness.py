@@ -28,6 +28,7 @@ from bot.features.rollup.pin import PinEnd, PinPlan
 from bot.features.runs.comment.feature import RUN_COMMENT
 from bot.features.runs.drops.closing import CloseDropped
 from bot.features.runs.removals.reopening import ReopenUnfinished
+from bot.features.split.empty_plan import CloseEmptyPlan
 from bot.features.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.github.port import Call
 from bot.github.writes import marker
@@ -538,6 +539,13 @@ CASES = {
         (CloseUnchanged, None),
         "PATCH",
         lambda s: planned(s, CloseUnchanged(s.item, TextId("why")), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "a plan without work": Case(
+        (CloseEmptyPlan, None),
+        "PATCH",
+        lambda s: planned(s, CloseEmptyPlan(s.item), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),

@@ -31,6 +31,7 @@ from tests.promises.every_action_under_every_fault_harness import CASES, LABEL, 
 CLOSING = (
     "a dropped issue",
     "a finished issue",
+    "a plan without work",
     "an issue that a merge closes",
     "an issue that needs no change",
     "an issue that was closed without its work",

@@ -38,6 +38,8 @@ from bot.features.drafts.messages import DraftingConfirmed
 from bot.features.drafts.research.bibliography import TEXTS
 from bot.features.drafts.research.references import find_references, find_unparsed_entries
 from bot.features.drafts.texts import explain_crew_fault, has_checkboxes
+from bot.features.split.texts import TEXTS as SPLIT_TEXTS
+from bot.features.split.texts import EmptyPlanClosed
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_JOBS
@@ -139,7 +141,9 @@ def request_draft(
         }
         if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
-        if words[0] == "split":
+        if EmptyPlanClosed() in messages:
+            reply["message"] += f"\n\n{SPLIT_TEXTS[Language.ENGLISH].empty_plan_closed()}"
+        elif words[0] == "split":
             address = describe_proposal_address(environment, draft)
             reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):

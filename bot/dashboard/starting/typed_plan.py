@@ -51,7 +51,6 @@ _REFUSAL_TEXTS = {
         "The master issue would be public, and your text names a private repository. "
         "Leave the name out, or choose that repository too:"
     ),
-    FileRefusalReason.NEEDS_MODEL: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NEEDS_MODEL],
     FileRefusalReason.NO_WORK: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NO_WORK],
     FileRefusalReason.TOO_MANY_ISSUES: SPLIT_REFUSAL_TEXTS[FileRefusalReason.TOO_MANY_ISSUES],
 }

@@ -54,6 +54,8 @@ class CrewReported(CrewOutputInbound):
     """The reason why no crew wrote the draft, or why there is no draft, in words for the operator."""
     fault: CrewFault | None = None
     """The same reason as ``trouble``, in a form that everybody may see."""
+    closes_plan: bool = False
+    """Whether a split found no work in a master issue that was opened only for it."""
     issue_count: int = 0
     """The number of issues of a split that is refused because one proposal cannot hold them."""
 

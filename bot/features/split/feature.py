@@ -4,6 +4,7 @@ from bot.features.claims.full_texts import FULL_TEXT_READERS
 from bot.features.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
 from bot.features.split import (
     approval,
+    empty_plan,
     facts,
     handler,
     line_tracking,
@@ -40,10 +41,11 @@ SPLITTING = Feature(
     ),
     item_explainers=(texts.explain_splits,),
     undo_handlers=(rules.REVERSAL,),
-    write_kinds=writes.WRITES,
+    write_kinds=(*writes.WRITES, empty_plan.WRITE),
     receipt_handlers=writes.RECEIPTS,
     rules=(
         rules.decide_split_advanced,
+        empty_plan.decide_closing,
         line_tracking.decide_lines_moved,
         recognition.link_found_part,
     ),

@@ -6,6 +6,7 @@ a sentence says that work goes there, or where a plan uses it as a label.
 
 import re
 from collections.abc import Callable, Iterator
+from functools import partial
 
 from bot.features.split.verify import resolve_repository_name
 from bot.orchestrator.say.audience import Audience
@@ -41,14 +42,16 @@ def list_plan_repositories(plan: IssueId, text: str, audience: Audience) -> list
 
     ``text`` is the plan's whole text. The plan's readers may know of each, but perhaps not see its code.
     """
-
-    def resolve(name: str) -> RepoId | None:
-        return resolve_repository_name(name, audience)
-
-    body = audience.state.items[plan].body
-    given = read_given_names((body and audience.words(body)) or "")
-    repos = filter(None, map(resolve, given)) if given else find_named_repositories(text, resolve)
+    resolve = partial(resolve_repository_name, audience=audience)
+    repos = list_given_repositories(plan, audience) or find_named_repositories(text, resolve)
     return [*dict.fromkeys((plan.repo, *repos))]
+
+
+def list_given_repositories(plan: IssueId, audience: Audience) -> list[RepoId]:
+    """List the repositories that a person chose for a typed plan, as far as its readers may know of them."""
+    body = audience.state.items[plan].body
+    names = read_given_names((body and audience.words(body)) or "")
+    return [repo for name in names if (repo := resolve_repository_name(name, audience))]
 
 
 def read_given_names(description: str) -> list[str]:

@@ -16,6 +16,7 @@ from bot.features.split.dependencies.section import (
     add_dependency_section,
     describe_refused_dependencies,
 )
+from bot.features.split.empty_plan import should_close_plan
 from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
 from bot.features.split.manual_steps import add_manual_steps
@@ -148,4 +149,8 @@ class SplitRunner(DraftRunner):
             trouble=finished.trouble,
             fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
         )
-        await self._log_report(report, texts)
+        is_whole_answer = not (brief.wish or (finished.proposal and finished.proposal.lines_read))
+        closes_plan = is_whole_answer and should_close_plan(
+            report, verified, self._build_audience(item)
+        )
+        await self._log_report(replace(report, closes_plan=closes_plan), texts)

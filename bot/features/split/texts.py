@@ -55,6 +55,11 @@ class AgentNeedsTerminal(Message):
     failed: ClassVar[bool] = True
 
 
+@kind("empty-plan-closed")
+class EmptyPlanClosed(Message):
+    """Says that ecos closes a master issue that it opened, since the split found no work."""
+
+
 @kind("split-not-begun")
 class SplitNotBegun(Message):
     """Says that the item cannot be split, since it is not an open issue."""
@@ -186,6 +191,9 @@ MESSAGE_RENDERERS = (
         AgentNeedsTerminal, lambda _, audience: TEXTS[audience.language].agent_needs_terminal()
     ),
     MessageRenderer(SplitRefused, _render_split_refused),
+    MessageRenderer(
+        EmptyPlanClosed, lambda _, audience: TEXTS[audience.language].empty_plan_closed()
+    ),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
     MessageRenderer(
         WishNeedsModel, lambda _, audience: TEXTS[audience.language].wish_needs_model()

@@ -18,6 +18,7 @@ from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.passages.copying import do_passages_add_to
 from bot.features.split.passages.coverage import PlanCoverage
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
+from bot.features.split.repositories import list_given_repositories
 from bot.features.split.summaries import list_shorter_forms
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import (
@@ -294,6 +295,18 @@ class _ProposalRenderer:
             yield self._say.no_copy_unapproved()
         elif keys:
             yield self._say.no_copy_for_readers(names=", ".join(keys))
+
+    def _warn_of_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+        """Yield a remark that names the repositories which were chosen for the plan, but get no work."""
+        plan = self._brief.target
+        audience = self._audience
+        covered = {work.repo for work in audience.work.get_neighbours(plan).parts}
+        covered.update(checked.repo for checked in issues)
+        repos = [repo for repo in list_given_repositories(plan, audience) if repo not in covered]
+        if issues and repos:
+            yield self._say.repos_without_issue(
+                names=Markdown(", ").join(map(audience.render_repo_name, repos))
+            )
 
     def _describe_manual_steps(self, issues: Sequence[comment.WrittenIssue]) -> Iterator[str]:
         """Yield a remark that names the manual steps among ``issues``, if there are any."""

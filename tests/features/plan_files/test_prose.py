@@ -7,8 +7,8 @@ import pytest
 from bot.cli.main import main
 from bot.errors import UserMistake
 from bot.features.plan_files.master_issue import PlanFile
+from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.plan_text import build_plan_text
-from bot.features.plan_files.service.reading import require_work
 from bot.features.plan_files.shortening import MAX_PLAN_LINES
 from bot.vocabulary import RepoId
 from tests.choice import mark_long_except
@@ -59,7 +59,7 @@ async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
     file = PlanFile(build_plan_text("cards.md", prose), "cards.md", RepoId(1), None, None)
 
     with pytest.raises(UserMistake, match="needs a language model"):
-        await require_work(file, has_planner=False)
+        require_work(file, has_planner=False)
     long_prose = prose + "\nMany words about it.\n" * MAX_PLAN_LINES
     assert build_plan_text("cards.md", long_prose).whole_text == long_prose.rstrip()
 

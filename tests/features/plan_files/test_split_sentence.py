@@ -109,6 +109,7 @@ async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, cap
         code, said = await bench.split(SENTENCE, "--yes")
         assert (code, "N1" in said, "N2" in said) == (0, True, False), said
         assert ("http://127.0.0.1:81/drafts/" in said, "secret" in said) == (True, False)
+        assert "Nothing is proposed for api" in said
         (master,) = bench.list_own_issues()
         assert master.title == SENTENCE
         assert read_given_names(master.body) == ["shop/web", "shop/api"]

@@ -1,11 +1,14 @@
 """Handles `ecos split FILE`: it previews what would be written, and writes it once the operator has confirmed."""
 
+import asyncio
+
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.master_issue import PlanFile, find_master_issue, is_up_to_date
+from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.service.reading import read_plan_file, require_work
+from bot.features.plan_files.service.reading import read_plan_file
 from bot.features.plan_files.service.writing import require_open_issue, write_master_issue
 from bot.features.split.planner_choice import has_planner
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -36,7 +39,9 @@ async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     """Return the plan file that the request names. Raises UserMistake if ecos cannot split it, or Outage."""
     file = await _read_named_file(caller, file_named)
     if find_master_issue(file, caller.state, caller.get_stored_text) is None:
-        await require_work(file, has_planner=has_planner(caller.ports, file_named.agent))
+        await asyncio.to_thread(
+            require_work, file, has_planner=has_planner(caller.ports, file_named.agent)
+        )
     return file
 
 

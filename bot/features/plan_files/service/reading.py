@@ -7,7 +7,6 @@ from bot.config.plain_text import NotTextError, decode_text
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.split.plan_header import lists_work
 from bot.github.files.contents import MAX_CONTENT_BYTES, build_contents_call, read_contents
 from bot.github.files.tree import build_newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
@@ -55,23 +54,6 @@ async def read_plan_file(
         FileRefusalReason.NOT_FOUND,
         f"{name} has no such file. Check upper and lower case, and that it is pushed",
     )
-
-
-async def require_work(file: PlanFile, *, has_planner: bool) -> int:
-    """Raise UserMistake if ``file`` is written in prose, and there is no model to split it."""
-    if (
-        file.path
-        and not has_planner
-        and not await asyncio.to_thread(lists_work, file.plan.whole_text)
-    ):
-        raise FileRefused(
-            file.path,
-            FileRefusalReason.NEEDS_MODEL,
-            "it lists no tasks, and a plan in prose needs a language model. "
-            "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`, "
-            'or write the tasks as a checklist, with lines such as "- [ ] Store the cards"',
-        )
-    return 1
 
 
 def _list_ref_and_path_splits(path: str) -> Iterator[tuple[str, str]]:

@@ -15,9 +15,9 @@ from bot.features.plan_files.arguments import (
     TypedPlanPreview,
 )
 from bot.features.plan_files.master_issue import PlanFile, list_master_issues
+from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.placement import place_typed_plan
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.service.reading import require_work
 from bot.features.plan_files.service.writing import write_master_issue
 from bot.features.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.split.facts import SPLITS
@@ -67,7 +67,7 @@ async def prepare_typed_plan(
     home = placement.repos[0]
     file, issue = _identify_plan(PlanFile(plan, "", home, None, None, given=placement.repos), calls)
     is_planned = has_planner(calls.ports, typed.agent)
-    issue_count = await require_work(file, has_planner=is_planned)
+    issue_count = await asyncio.to_thread(require_work, file, has_planner=is_planned)
     split = SPLITS.of(state).get(issue) if issue else None
     drafts = [*list_open_drafts(issue, state, DraftPurpose.SPLIT)] if issue else []
 

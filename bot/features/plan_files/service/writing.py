@@ -1,5 +1,6 @@
 """Has the master issue of a plan file opened or updated, and waits until the state shows it."""
 
+import asyncio
 from collections.abc import Awaitable, Callable
 
 from bot.api.calls import Calls
@@ -11,9 +12,10 @@ from bot.features.plan_files.master_issue import (
     is_up_to_date,
     render_description,
 )
+from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.rules import PlanFileRead
-from bot.features.plan_files.service.reading import read_plan_file, require_work
+from bot.features.plan_files.service.reading import read_plan_file
 from bot.features.plan_files.stored_text import PlanTextSent
 from bot.features.split.passages.tables import StoredFile
 from bot.features.split.passages.whole_plan import encode_file_text
@@ -55,7 +57,7 @@ async def split_file(
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.get_text)
     if issue is None:
-        await require_work(file, has_planner=has_planner(calls.ports))
+        await asyncio.to_thread(require_work, file, has_planner=has_planner(calls.ports))
     elif issue.item.repo != repo:
         raise FileRefused(
             path,

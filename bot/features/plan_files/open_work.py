@@ -1,0 +1,66 @@
+"""Refuses a plan with no work or with too much, before its master issue is opened. Pure."""
+
+import re
+
+from bot.crews.proposal import MAX_PROPOSED_ISSUES
+from bot.features.plan_files.master_issue import PlanFile
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.split.plan_header import lists_work
+from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.plan.steps import announces_steps
+from bot.text.plan.units.finder import find_units
+from bot.text.plan.units.layout import PlanLayout
+from bot.text.plan.units.wording import asks_for_change
+
+_GOAL_HEADING = re.compile(
+    r"\b(?:goal|objecti(?:ve|f)|but|requirement|exigence|besoin|solution|proposal|proposition)s?\b",
+    re.IGNORECASE,
+)
+
+
+def require_work(file: PlanFile, *, has_planner: bool) -> int:
+    """Return how many issues the plan's outline gives. Raises FileRefused if no split of it can be filed.
+
+    A planner finds work in any prose, and groups a long list by itself.
+    """
+    plan = find_units(file.plan.whole_text)
+    issue_count = len(plan.open_units)
+    # A list of open issues needs no new ones, but its master issue shows their progress.
+    tracks_items = any(block.has_item and block.is_open_task for block in plan.layout.blocks)
+    if not (issue_count or tracks_items):
+        raise FileRefused(
+            file.path,
+            FileRefusalReason.NO_WORK,
+            "the plan has no open work: all its tasks are done or dropped. Add a task, or untick one",
+        )
+    if has_planner:
+        return issue_count
+    if issue_count > MAX_PROPOSED_ISSUES:
+        raise FileRefused(
+            file.path,
+            FileRefusalReason.TOO_MANY_ISSUES,
+            f"the plan would give {issue_count} issues, and a split files at most {MAX_PROPOSED_ISSUES}. "
+            "Group its tasks under headings, divide it, or let an agent plan with --agent PROFILE",
+        )
+    is_whole = all(unit.head is None for unit in plan.units)
+    if file.path and is_whole and not _asks_for_work(plan.layout):  # What is typed always does.
+        raise FileRefused(
+            file.path,
+            FileRefusalReason.NEEDS_MODEL,
+            "it has no tasks, goal or criteria, and such prose needs a language model. "
+            "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`, add --agent PROFILE, "
+            'or write the tasks as a checklist, with lines such as "- [ ] Store the cards"',
+        )
+    return issue_count
+
+
+def _asks_for_work(layout: PlanLayout) -> bool:
+    """Tell a plan from notes: it has tasks, criteria, a section with a goal or steps, or a line such as "Add …"."""
+    has_section = any(
+        classify_heading(section.words) is HeadingTopic.CRITERIA
+        or announces_steps(section.words)
+        or _GOAL_HEADING.search(section.words)
+        for section in layout.sections
+    )
+    lines = (line.lstrip("#-+*0123456789. \t") for line in layout.lines)
+    return has_section or any(map(asks_for_change, lines)) or lists_work(layout.source)

@@ -1,0 +1,71 @@
+"""A plan with no work, or with too much, leaves no open master issue."""
+
+import pytest
+
+from bot.crews.port import Finished
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, Verdict
+from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
+from bot.lab.sandbox import acts
+from bot.record.draft import DraftAuthorKind
+from bot.vocabulary import RepoName
+from tests.choice import mark_long_except
+from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.claims.harness import AgentHarness
+from tests.features.plan_files.harness import open_shop
+from tests.replica.virtual import SimulationSettings
+
+SENTENCE = "add dark mode to Vault"
+
+
+@pytest.mark.anyio
+async def test_plan_with_no_work_or_too_much_opens_no_master_issue(tmp_path, capfd):
+    many = "".join(f"- [ ] Port module m{number}\n" for number in range(MAX_PROPOSED_ISSUES + 1))
+    refusals = {
+        "# Cards\n\n- [x] Store cards\n- [x] Show them\n": "no open work",
+        "---\ntodos:\n  - content: Store cards\n    status: completed\n---\nCards.": "no open work",
+        "# Patch\n\n## Notes\n\nThe cache was too small.\n": "no tasks, goal or criteria",
+        many: f"{MAX_PROPOSED_ISSUES + 1} issues",
+    }
+    file = tmp_path / "plan.md"
+    async with open_shop(tmp_path, capfd) as bench:
+        for text, words in refusals.items():
+            file.write_text(text)
+            code, said = await bench.split(str(file), "--repository", "api", "--yes")
+            assert (code, words in said) == (1, True), said
+        assert not bench.store.issues
+
+
+def split_with_verdict(verdict):
+    """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
+    left_out = (LeftOut("dark mode", "See the theme.", verdict),) if verdict else ()
+    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), left_out))
+    harness = AgentHarness(course=SimulationSettings(crew=lambda job: ((), finished)))
+    anna = Visitor(harness, "anna")
+    form = parse_form_fields(anna.post(TYPED_PLAN_ROUTE, text=SENTENCE).text, TYPED_PLAN_ROUTE)
+    anna.post(TYPED_PLAN_ROUTE, text=SENTENCE, **form)
+    harness.settle()
+    (master,) = (issue for issue in harness.world.store.issues.values() if issue.title == SENTENCE)
+    return harness, master
+
+
+@pytest.mark.parametrize(
+    "verdict",
+    mark_long_except([Verdict.DONE, None, Verdict.QUESTION, Verdict.POSTPONED], Verdict.DONE),
+)
+def test_master_issue_is_closed_if_the_planner_finds_nothing_to_do_or_to_ask(verdict):
+    harness, master = split_with_verdict(verdict)
+
+    replies = "".join(harness.list_reply_texts(f"Vault#{master.at.number}"))
+    assert master.open is (verdict in (Verdict.QUESTION, Verdict.POSTPONED))
+    assert ("ecos closes this master issue" in replies) is not master.open
+
+
+def test_issue_that_a_person_opened_stays_open_without_work():
+    harness, master = split_with_verdict(Verdict.DONE)
+    harness.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Mine", master.body))
+    name = f"Vault#{master.at.number + 1}"
+    harness.say("anna", name, "/ecos split")
+    harness.settle()
+
+    assert "proposes no issue" in "".join(harness.list_reply_texts(name))
+    assert harness.world.store.issues[harness.id(name)].open
