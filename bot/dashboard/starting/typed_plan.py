@@ -40,9 +40,6 @@ _REFUSAL_TEXTS = {
     FileRefusalReason.NO_PLAN: message(
         "This does not look like a plan. Describe the work, in prose or in a list."
     ),
-    FileRefusalReason.PROSE_TOO_LONG: message(
-        "This text is too long for one issue. Divide it into several plans."
-    ),
     FileRefusalReason.NO_REPOSITORY: message("Which repositories are meant? Name them below."),
     FileRefusalReason.UNKNOWN_REPOSITORY: message(
         "ecos can file issues in no repository of this name, or in several. Write it as OWNER/NAME:"
