@@ -11,6 +11,8 @@ from bot.features.split.dependencies.section import render_intro_without_issues
 from bot.features.split.facts import SPLIT_ISSUES
 from bot.features.split.left_out import render_as_code
 from bot.features.split.origin import SplitOrigin, find_origin_plan, parse_split_origin
+from bot.features.split.passages.filed import find_changed_passages
+from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.texts import TEXTS
 from bot.features.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.github.writes.marker import hash_text
@@ -89,9 +91,13 @@ class _OutdatedIssueFinder:
         """Yield each outdated issue with a Markdown list row that says what became of its lines."""
         audience = self._audience
         say = TEXTS[audience.language]
+        whole = read_whole_plan(self._plan, audience)
+        changed_passages = find_changed_passages(self._plan, whole, audience)
         for item in sorted(audience.work.find_parts(self._plan)):
             origin = self._read_split_origin(item)
             change = self._find_line_change(item, origin) if origin and origin.lines else None
+            if change is None and item in changed_passages:
+                change = "passage", changed_passages[item]
             if change is None:
                 continue
             change_kind, new_words = change

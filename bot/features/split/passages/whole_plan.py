@@ -23,7 +23,7 @@ from bot.vocabulary import IssueId
 
 _SHOWN = " "
 _OMITTED = "+"
-_SOURCE_FOOTER = compile_lazily(r"> .*`[0-9a-f]{7}`")
+_SOURCE_FOOTER = compile_lazily(r"> .*, version `[0-9a-f]{7}`")
 _OUTLINE_REMARK = compile_lazily("too long for an issue|trop long pour une issue")
 _ESCAPES = str.maketrans("№", "#", "\\`")
 
