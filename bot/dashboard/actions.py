@@ -4,8 +4,8 @@ Each handler checks the viewer's role again. Most forms are decided like the mat
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
 from functools import partial
 
 from bot.dashboard.page import (
@@ -18,31 +18,35 @@ from bot.dashboard.page import (
     Viewer,
     format_iso_time,
 )
+from bot.dashboard.proposals import forms as draft_forms
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
+from bot.dashboard.submitting import (
+    DECISION_TIMEOUT_SECONDS,
+    PageOutdated,
+    authorize_form_item,
+    format_item_path,
+    raise_if_refused,
+    record_together_choice,
+    submit_for_decision,
+)
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted, NoChangeConfirmed
 from bot.features.claims.rules import identify_wait_for_person
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, split_file
 from bot.features.runs.facts import LimitsCalled
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.requesting import (
-    RunsWithOtherPlan,
     TextNotApproved,
     is_plan,
     request_run,
-    set_run_together,
 )
 from bot.features.split.lookups import list_lines_without_work
-from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
-from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
 from bot.state.feature_tables.agents import (
@@ -51,25 +55,10 @@ from bot.state.feature_tables.agents import (
     find_consenting_user,
 )
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
-from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
+from bot.vocabulary import IssueId, Permission, RepoId, TextId
 
-DECISION_TIMEOUT_SECONDS = 20.0
-"""How long a submitted form waits for the bot's decision."""
-_PAGE_OUTDATED_MESSAGE = message(
-    "This has changed since you loaded the page. Go back, reload, and read it again."
-)
-_NO_RIGHT_MESSAGE = message(
-    "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
-)
-_OUTDATED_MISTAKE_KINDS = (
-    MistakeKind.NO_SUCH_ITEM,
-    MistakeKind.NO_SUCH_DRAFT,
-    MistakeKind.DRAFT_EDITED_SINCE,
-)
 _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
     "A proposal appears only if a language model finds other work."
@@ -81,11 +70,6 @@ class FormNotice:
     """A message that a form's handler wants shown on the page that had the form."""
 
     text: str
-
-
-def format_item_path(viewer: Viewer, item: IssueId) -> str:
-    """Return ``OWNER/REPO/NUMBER``, by which forms and URL paths name ``item``."""
-    return f"{viewer.audience.state.repositories[item.repo].snapshot.name}/{item.number}"
 
 
 async def describe_open_question(viewer: Viewer, item: IssueId) -> PageData | None:
@@ -131,55 +115,17 @@ def is_profile_owner(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
     return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))
 
 
-async def submit_for_decision(
-    parts: BotParts, inbound: FeatureInbound, *texts: Text
-) -> Sequence[Message]:
-    """Submit ``inbound`` to the bot, and return the messages of its decision. Raises Outage if it takes too long."""
-    try:
-        _, messages = await wait_for(
-            parts.calls.submit_and_await_decision(inbound, *texts), DECISION_TIMEOUT_SECONDS
-        )
-    except TimeoutError:
-        raise Outage("a form is not decided yet") from None
-    return messages
-
-
 async def _submit_or_raise(
     viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text
 ) -> None:
     """Submit ``inbound`` to the bot, and raise UserMistake or Forbidden if the decision refuses it."""
     answers = await submit_for_decision(request.parts, inbound, *texts)
-    refusals = tuple(answer for answer in answers if answer.failed)
-    kinds = {refusal.kind for refusal in refusals if isinstance(refusal, MistakeNoted)}
-    if MistakeKind.NOT_PERMITTED in kinds:
-        raise Forbidden(_NO_RIGHT_MESSAGE)
-    if kinds.intersection(_OUTDATED_MISTAKE_KINDS):
-        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
-    if refusals:
-        repository = viewer.audience.state.repositories[inbound.item.repo].snapshot
-        text = render_reply(refusals, replace(viewer.audience, where=repository))
-        raise UserMistake(strip_markdown(text))
-
-
-async def _authorize_form_item(
-    viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE
-) -> IssueId:
-    """Return the item that the form names, after checking that the viewer has the ``needed`` role in its repository.
-
-    The check comes first, so that a viewer who lacks the role adds nothing to the log.
-    """
-    names = request.form.get("item", "").split("/")
-    if len(names) != 3:
-        raise NotFound
-    item = viewer.find_item(*names)
-    if not (await viewer.role(item.repo)).is_at_least(needed):
-        raise Forbidden(_NO_RIGHT_MESSAGE)
-    return item
+    raise_if_refused(answers, inbound.item, viewer)
 
 
 async def _handle_stop(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("stop",)))
 
 
@@ -189,10 +135,10 @@ async def _handle_release(viewer: Viewer, request: Request) -> None:
     It never takes the issue away from whoever has claimed it.
     """
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     shown_version = TextId(request.form.get("version", ""))
     if shown_version != identify_wait_for_person(item, request.parts.state):
-        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
+        raise PageOutdated
     await _submit_or_raise(
         viewer, request, DashboardCommandSubmitted(item, viewer.user, ("release",), shown_version)
     )
@@ -203,14 +149,14 @@ async def _handle_answer(viewer: Viewer, request: Request) -> None:
     was loaded.
     """
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     version = request.form.get("version")
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
     if not 0 < len(words) <= MAX_ANSWER_LENGTH:
         raise UserMistake(message("An answer needs 1 to 4,000 characters. Go back and change it."))
     pending = find_open_question(item, request.parts.state)
     if pending is None or pending.text != version:
-        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
+        raise PageOutdated
     text = request.parts.calls.build_text(words, item)
     await _submit_or_raise(
         viewer, request, AnswerSubmitted(item, viewer.user, pending.text, text.id), text
@@ -220,37 +166,17 @@ async def _handle_answer(viewer: Viewer, request: Request) -> None:
 async def _handle_confirmation(viewer: Viewer, request: Request) -> None:
     """Submit that the viewer agrees with the agent's reason, as the page showed it, why an issue needs no change."""
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     pending = find_open_question(item, request.parts.state)
     if pending is None or pending.text != request.form.get("version"):
-        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
+        raise PageOutdated
     await _submit_or_raise(viewer, request, NoChangeConfirmed(item, viewer.user, pending.text))
-
-
-async def _handle_draft_verdict(verb: str, viewer: Viewer, request: Request) -> str:
-    """Approve or reject a draft, as ``verb`` says. Return the home page's path, since the draft's page is then gone."""
-    assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request, APPROVAL_PERMISSION)
-    draft_id = DraftId(request.form.get("draft", ""))
-    shown_version = TextId(request.form.get("version", ""))
-    draft = OPEN_DRAFTS.of(viewer.audience.state).get(draft_id)
-    if draft is None or (draft.item, draft.body) != (item, shown_version):
-        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
-    if verb == "approve" and (choice := request.form.get("together")):
-        # First, since a runner may take the issues as soon as they are filed.
-        await _record_together_choice(item, viewer, request.parts, together=choice == "yes")
-    await _submit_or_raise(
-        viewer,
-        request,
-        DashboardCommandSubmitted(item, viewer.user, (verb, draft_id), shown_version),
-    )
-    return "/"
 
 
 async def _handle_track(viewer: Viewer, request: Request) -> str:
     """Make the form's item a master issue, and return the path of its page."""
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     await _submit_or_raise(
         viewer, request, DashboardCommandSubmitted(item, viewer.user, ("track",))
     )
@@ -260,7 +186,7 @@ async def _handle_track(viewer: Viewer, request: Request) -> str:
 async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | None:
     """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from."""
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     await _submit_or_raise(
         viewer, request, DashboardCommandSubmitted(item, viewer.user, ("split",))
     )
@@ -287,7 +213,7 @@ async def _handle_split_file(viewer: Viewer, request: Request) -> str:
 async def _handle_change_request(viewer: Viewer, request: Request) -> None:
     """Submit the viewer's request for changes as a ``repair`` command, with their text as its remark."""
     assert viewer.user is not None
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
     if not 0 < len(words) <= MAX_ANSWER_LENGTH:
         raise UserMistake(message("A request needs 1 to 4,000 characters. Go back and change it."))
@@ -302,11 +228,11 @@ async def _handle_run(viewer: Viewer, request: Request) -> str | None:
     assert viewer.user is not None
     if not viewer.operates:
         raise Forbidden(message("Only the operator may start agents."))
-    item = await _authorize_form_item(viewer, request)
+    item = await authorize_form_item(viewer, request)
     parts = request.parts
     if is_plan(item, viewer.audience.work):
         if choice := request.form.get("together"):
-            await _record_together_choice(item, viewer, parts, together=choice == "yes")
+            await record_together_choice(item, viewer, parts, together=choice == "yes")
         return await _request_plan_runs(item, viewer, parts)
     run_request = RunRequest(viewer.user, despite_base=is_base_failing(item.repo, parts.state))
     approved = request.form.get("approved", "")
@@ -314,38 +240,8 @@ async def _handle_run(viewer: Viewer, request: Request) -> str | None:
     if await _try_request_run(item, run_request, parts, approved):
         return page
     if approved:
-        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
+        raise PageOutdated
     return f"{page}/approve"
-
-
-async def _record_together_choice(
-    plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool
-) -> None:
-    """Record whether the issues of ``plan`` run together, if that choice has changed. Raises Outage.
-
-    Call it before any of the issues is requested.
-    """
-    assert viewer.user is not None
-    if together == get_stored_together_choice(plan, parts.state):
-        return
-    if not await may_start_agents(viewer, plan.repo):
-        raise Forbidden(message("Only the operator may start agents."))
-    operator = await act_as_operator(parts)
-    try:
-        await wait_for(
-            set_run_together(parts.calls, operator, plan, viewer.user, together),
-            DECISION_TIMEOUT_SECONDS,
-        )
-    except RunsWithOtherPlan:
-        # The refusal names that plan, which the viewer may not see.
-        raise UserMistake(
-            message(
-                "Some of its issues already run together with another plan. "
-                "End that first, with ecos run PLAN --no-together."
-            )
-        ) from None
-    except TimeoutError:
-        raise Outage("a form is not decided yet") from None
 
 
 async def _request_plan_runs(plan: IssueId, viewer: Viewer, parts: BotParts) -> str | None:
@@ -426,8 +322,7 @@ FORM_HANDLERS: dict[
     "/actions/release": _handle_release,
     "/actions/answer": _handle_answer,
     "/actions/confirm": _handle_confirmation,
-    "/actions/approve": partial(_handle_draft_verdict, "approve"),
-    "/actions/reject": partial(_handle_draft_verdict, "reject"),
+    **draft_forms.DRAFT_BUTTONS,
     "/actions/pause": partial(_handle_pause, paused=True),
     "/actions/resume": partial(_handle_pause, paused=False),
 }
@@ -443,6 +338,7 @@ CONFIRMATIONS = {
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
     "/actions/reject": message("The draft is rejected."),
+    "/actions/save-draft": draft_forms.SAVED_MESSAGE,
     "/actions/release": message("The issue no longer waits for you."),
 }
 """The success message for each action whose row disappears from the page afterwards."""

@@ -155,6 +155,15 @@ class FormPage:
     title: str
     data: PageData
     status: int = 200
+    confirmation: str = ""
+
+
+class NotFoundWithPage(NotFound):
+    """Makes the dashboard answer 404 with ``page``, which says where to go instead."""
+
+    def __init__(self, advice: str, page: FormPage) -> None:
+        super().__init__(advice)
+        self.page = page
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,7 +25,16 @@ from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, FormNotice
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
 from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
-from bot.dashboard.page import BotParts, Forbidden, FormPage, NotFound, Page, PageData, Request
+from bot.dashboard.page import (
+    BotParts,
+    Forbidden,
+    FormPage,
+    NotFound,
+    NotFoundWithPage,
+    Page,
+    PageData,
+    Request,
+)
 from bot.dashboard.pages import (
     activity,
     agents,
@@ -44,6 +53,8 @@ from bot.dashboard.pages import (
     search,
 )
 from bot.dashboard.prefix import add_prefix, remove_prefix, start_session
+from bot.dashboard.proposals.forms import DRAFT_BUTTONS
+from bot.dashboard.proposals.typed_input import format_for_copying
 from bot.dashboard.render import (
     PageFrame,
     compute_data_version,
@@ -53,7 +64,7 @@ from bot.dashboard.render import (
 )
 from bot.dashboard.review import page as review
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
-from bot.dashboard.starting.typed_plan import MAX_TYPED_FORM_BYTES, TYPED_PLAN_ROUTE
+from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import ViewerFactory
 from bot.errors import Outage, UserMistake
@@ -71,6 +82,9 @@ SECURITY_HEADERS = {
     "x-robots-tag": "noindex",
 }
 MAX_FORM_BYTES = 40_000
+MAX_LONG_FORM_BYTES = 2_000_000
+"""The limit for a plan or a proposal. It is more than they need, so that a text which is too long comes back."""
+_LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, *DRAFT_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
@@ -147,6 +161,8 @@ class Dashboard:
             status, title, advice = _describe_error(error)
             if scope["path"].endswith(".json"):
                 response = render_json_response({"error": advice}, status)
+            elif isinstance(error, NotFoundWithPage):
+                response = self._render_form_page(http, error.page)
             else:
                 data = {
                     "error": advice,
@@ -286,7 +302,7 @@ class Dashboard:
         form = await _read_form(http)
         is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if not is_cross_site:  # An error page gives it back, also if the sign-in has ended.
-            http.state.typed_text = form.get("text", "")
+            http.state.typed_text = form.get("text") or format_for_copying(form)
         if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:
                 raise self._build_sign_in_error()
@@ -304,10 +320,9 @@ class Dashboard:
         if action := FORM_HANDLERS.get(http.scope["path"]):
             viewer, _ = await self.viewers.build_viewer(session.user)
             outcome = await action(viewer, Request(self.parts, {}, {}, form))
-            if isinstance(outcome, FormPage):
-                frame = self._build_frame(http, outcome.title)
-                return render_html_response(outcome.template, outcome.data, frame, outcome.status)
             self.parts.get_shared(PageCache).require_current_state()
+            if isinstance(outcome, FormPage):
+                return self._render_form_page(http, outcome)
             confirmation = (
                 outcome.text
                 if isinstance(outcome, FormNotice)
@@ -328,6 +343,10 @@ class Dashboard:
         await page.action(viewer, replace(request, form=form))
         self.parts.get_shared(PageCache).require_current_state()
         return RedirectResponse(_append_request_query(http, http.scope["path"]), 303)
+
+    def _render_form_page(self, http: Http, page: FormPage) -> Response:
+        frame = replace(self._build_frame(http, page.title), confirmation=page.confirmation)
+        return render_html_response(page.template, page.data, frame, page.status)
 
     def _build_frame(self, http: Http, title: str) -> PageFrame:
         session = self.cookies.read_session(http)
@@ -378,7 +397,7 @@ def _choose_back_link(http: Http, status: int) -> str:
 
 
 async def _read_form(http: Http) -> dict[str, str]:
-    max_bytes = MAX_TYPED_FORM_BYTES if http.scope["path"] == TYPED_PLAN_ROUTE else MAX_FORM_BYTES
+    max_bytes = MAX_LONG_FORM_BYTES if http.scope["path"] in _LONG_FORM_ROUTES else MAX_FORM_BYTES
     body = b""
     async for chunk in http.stream():
         body += chunk

@@ -2,10 +2,8 @@
 
 import pytest
 
-from bot.dashboard.pages.drafts import render_markdown
+from bot.dashboard.markdown import render_markdown
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.sessions.yjs.store import EditStore
-from bot.features.split.facts import SPLITS
 from bot.lab.sandbox import acts
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.payload import Received
@@ -13,28 +11,14 @@ from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
 from bot.work.joint import map_issues_to_joint_plans
 from bot.work.status import build_work_for_readers
+from tests.dashboard.editor_harness import PolledSite, Site, build_site_with_split
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
-from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.harness import MINUTE
 from tests.features.plan_lines.lines_harness import Plan
-from tests.features.polling.harness import PollingHarness
-from tests.features.split.split_harness import HERE, PLAN, WAZAA, SplitHarness
+from tests.features.split.split_harness import HERE, WAZAA
 
 APPROVE = "/actions/approve"
 long = pytest.mark.long
-
-
-class Site(SplitHarness, AgentHarness):
-    def page(self) -> str:
-        (name,) = OPEN_DRAFTS.of(self.state)
-        return f"/drafts/{name}"
-
-
-def build_site_with_split() -> Site:
-    site = Site()
-    site.rewrite("anna", HERE, PLAN)
-    site.tell("/ecos split")
-    site.settle()
-    return site
 
 
 @pytest.mark.parametrize("by_key", [False, True])
@@ -136,27 +120,6 @@ def test_home_page_offers_to_approve_a_split_only_while_it_has_checkboxes() -> N
 
     home = Visitor(site, "anna").html("/")
     assert (">Read and approve<" in home, ">Read<" in home) == (False, True)
-
-
-class PolledSite(PollingHarness, Site):
-    """ecos polls with anna's token, and has proposed a split."""
-
-    def __init__(self) -> None:
-        self._edits = EditStore(None)
-        super().__init__("anna")
-        self.rewrite("anna", HERE, PLAN)
-        self.say("anna", HERE, "/ecos split")
-        self.catch_up()
-
-    def untick_first_issue(self) -> None:
-        """Untick the first proposed issue on GitHub, without letting ecos poll for the edit."""
-        proposal = self.proposal()
-        self.edit("anna", proposal.id, proposal.body.replace("[x] N1", "[ ] N1"))
-        self.sleep(2_000)
-
-    def list_filed(self) -> list[str]:
-        self.catch_up()
-        return [part.key for split in SPLITS.of(self.state).values() for part in split.parts]
 
 
 def test_dashboard_approval_is_rejected_until_an_edit_of_the_draft_is_polled() -> None:

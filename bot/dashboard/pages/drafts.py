@@ -1,130 +1,195 @@
-"""The page on which a person reads and approves one open draft.
+"""The page on which a person reads and approves one open draft, and edits it if it is a split.
 
-The page is not live, so its text is the version that its form names.
+The page is live only while a split is being written. So its text is the version that its form names.
 """
 
 import re
 from collections.abc import Sequence
-from dataclasses import asdict
-from functools import cache
-from html import escape
+from dataclasses import asdict, dataclass, replace
+from functools import partial
 
-from markdown_it import MarkdownIt
-from markdown_it.token import Token
-
-from bot.dashboard.actions import format_item_path
-from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.markdown import render_markdown
+from bot.dashboard.page import (
+    BotParts,
+    NotFoundWithPage,
+    Page,
+    PageData,
+    Request,
+    Viewer,
+    format_iso_time,
+)
 from bot.dashboard.pages.preflight import describe_preflight
+from bot.dashboard.proposals.editor import Editor, Problem, build_editor
+from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
+from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.drafts.session_quotes import are_quotes_outdated
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.texts import can_be_approved
+from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
+from bot.features.drafts.texts import can_be_approved, describe_activity
 from bot.features.split import comment
 from bot.features.split.inheritance import inherit_needs
+from bot.features.split.planner_choice import choose_planning_profile, has_planner
+from bot.features.split.texts import TEXTS
+from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
-from bot.vocabulary import DraftId
+from bot.vocabulary import DraftId, IssueId, Language, TextId
 
-_OWN_LAYOUT_TAGS = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
-"""Matches the HTML that ecos puts into drafts. All other HTML is shown as text."""
+
+@dataclass(frozen=True, slots=True)
+class Writing:
+    """Who writes a split that has no text yet, and how far that has got."""
+
+    profile: str
+    """The profile whose agent plans, if one does."""
+    has_planner: bool
+    activity: str
+    revises: DraftId | None
+
+
+@dataclass(frozen=True, slots=True)
+class DraftPage:
+    """The data of a draft's page."""
+
+    draft: DraftId
+    item: PageData
+    target: str
+    purpose: str
+    asked: str | None
+    url: str
+    text: str | None
+    """The draft in Markdown, if it is written and the viewer may read it."""
+    can_approve: bool
+    version: TextId | None
+    problems: Sequence[Problem]
+    together: bool | None = None
+    preflight: PageData | None = None
+    html: str = ""
+    """The whole text, or of a split the introduction."""
+    issues: Sequence[comment.WrittenIssue] = ()
+    """The ticked issues, as an approval reads them."""
+    unticked: Sequence[str] = ()
+    dependencies: Sequence[comment.WrittenDependency] = ()
+    """The ticked dependencies of existing issues."""
+    ending: str = ""
+    """What gets no issue, in HTML."""
+    editor: Editor | None = None
+    writing: Writing | None = None
+    revision: DraftId | None = None
+    """The draft that is being written to replace this one."""
 
 
 async def _show_draft(viewer: Viewer, request: Request) -> PageData:
-    """Return the data of a draft's page. Only a viewer who may approve the draft and sees all that it cites
-    gets its text.
-    """
-    audience = viewer.audience
     name = DraftId(request.path["draft"])
-    draft = OPEN_DRAFTS.of(audience.state).get(name)
-    if draft is None or draft.body is None:
-        raise NotFound(message("This draft is not open, or you may not see it."))
+    page = await describe_draft(name, viewer, request.parts, TypedInput())
+    if page is None:
+        raise NotFoundWithPage(
+            NOT_OPEN_MESSAGE, await build_ended_page(name, viewer, request.parts, TypedInput())
+        )
+    return asdict(page)
+
+
+async def read_draft_text(draft: Draft, viewer: Viewer) -> str | None:
+    """Return the text of ``draft`` if the viewer may approve it and sees all that it cites."""
+    audience = viewer.audience
     may_read_text = (
         await viewer.has_permission(APPROVAL_PERMISSION, draft.item.repo)
-        and all(
-            audience.can_see_item(reference.item) for reference in (*draft.cites, *draft.stands)
-        )
+        and all(audience.can_see_item(cited.item) for cited in (*draft.cites, *draft.stands))
         and not are_quotes_outdated(draft, audience.state, audience.words)
     )
+    return audience.words(draft.body) if may_read_text and draft.body else None
+
+
+def narrow_to_readers(viewer: Viewer, item: IssueId) -> Audience:
+    """Return the audience that sees only what both the viewer and the readers of ``item`` see."""
+    audience = viewer.audience
+    return replace(audience, where=audience.state.repositories[item.repo].snapshot)
+
+
+async def describe_draft(
+    name: DraftId,
+    viewer: Viewer,
+    parts: BotParts,
+    typed: TypedInput,
+    problems: Sequence[Problem] = (),
+) -> DraftPage | None:
+    """Return the page of a draft with ``typed`` in its form, or None if there is no such page."""
+    # The viewer's state is from before a form's edit.
+    draft = OPEN_DRAFTS.of(parts.state).get(name)
+    if draft is None or draft.item not in viewer.audience.state.items:
+        return None
     item = viewer.describe_item(draft.item)
-    text = audience.words(draft.body) if may_read_text else None
-    is_split = draft.purpose is DraftPurpose.SPLIT
-    preflight = (
-        await describe_preflight(viewer, draft.item, request.parts) if is_split and text else None
+    text = await read_draft_text(draft, viewer)
+    page = DraftPage(
+        draft=name,
+        item=item,
+        target=format_item_path(viewer, draft.item),
+        purpose=draft.purpose.value,
+        asked=format_iso_time(draft.at),
+        url=f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
+        text=text,
+        can_approve=can_be_approved(draft.purpose, text or ""),
+        version=draft.body if text else None,
+        problems=problems,
     )
-    return {
-        "draft": name,
-        "item": item,
-        "target": format_item_path(viewer, draft.item),
-        "purpose": draft.purpose.value,
-        "asked": format_iso_time(draft.at),
-        "url": f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
-        "text": text,
-        "can_approve": can_be_approved(draft.purpose, text or ""),
-        "together": await get_together_choice(viewer, draft.item) if is_split else None,
-        "preflight": preflight,
-        "version": draft.body if text else None,
-        **await run_in_thread(_render_draft_text, text or "", draft.purpose, audience.pages),
-    }
+    if draft.purpose is not DraftPurpose.SPLIT:
+        html = await run_in_thread(render_markdown, text or "", parts.pages)
+        return replace(page, html=html) if draft.body else None
+    if draft.body is None:
+        return replace(page, writing=_describe_writing(draft, viewer, parts))
+    together = await get_together_choice(viewer, draft.item)
+    page = replace(
+        page, together=together if None in (together, typed.together) else typed.together
+    )
+    if not text:
+        return page
+    readers = narrow_to_readers(viewer, draft.item)
+    build = partial(build_editor, has_planner=has_planner(parts.calls.ports, draft.agent))
+    return replace(
+        await run_in_thread(_add_saved_split, page, text, parts.pages),
+        editor=await run_in_thread(build, text, draft.item, readers, typed),
+        preflight=await describe_preflight(viewer, draft.item, parts),
+        revision=find_revision(name, parts.state),
+    )
 
 
-def _render_draft_text(text: str, purpose: DraftPurpose, github_url: str) -> PageData:
-    """Render the text of a draft for its page.
+def _describe_writing(draft: Draft, viewer: Viewer, parts: BotParts) -> Writing:
+    ports = parts.calls.ports
+    return Writing(
+        profile=choose_planning_profile(ports.planning_profile, draft.agent),
+        has_planner=has_planner(ports, draft.agent),
+        activity=str(describe_activity(draft, viewer.audience.language)),
+        revises=draft.revises,
+    )
 
-    For a split, return the introduction that says what made it, the issues as the approval reads them, and
-    what gets no issue.
-    """
-    if purpose is not DraftPurpose.SPLIT:
-        return {
-            "html": render_markdown(text, github_url),
-            "issues": [],
-            "unticked": [],
-            "dependencies": [],
-            "ending": "",
-        }
+
+def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
+    """Add to ``page`` the introduction of a split, what an approval would file, and what gets no issue."""
     proposal = comment.parse_proposal(text)
     introduction = re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
+    for language in Language:  # The page has a field for wishes.
+        introduction = introduction.replace(TEXTS[language].how_to_wish(), "")
     needs = inherit_needs(
         {issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs
     )
-    return {
-        "html": render_markdown(re.sub(r"\A#.*", "", introduction), github_url),
-        "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in proposal.issues],
-        "unticked": sorted(proposal.unticked),
-        "dependencies": [asdict(row) for row in comment.parse_dependencies(text) if row.ticked],
-        "ending": render_markdown(comment.extract_closing_sections(text), github_url),
-    }
-
-
-def render_markdown(text: str, github_url: str) -> str:
-    """Render Markdown as HTML, without images or raw HTML.
-
-    Only URLs under ``github_url`` or GitHub's redirect host become links. Others stay as written.
-    """
-    parser = _get_markdown_parser(github_url)
-    tokens = parser.parse(text)
-    for token in tokens:
-        token.attrs.pop("style", None)  # a column's alignment
-        if token.type.startswith("heading_"):
-            token.tag = "h2" if token.tag < "h4" else "h3"
-    return str(parser.renderer.render(tokens, parser.options, {}))
-
-
-@cache
-def _get_markdown_parser(github_url: str) -> MarkdownIt:
-    parser = MarkdownIt("js-default", {"html": True}).disable(["html_block", "image", "reference"])
-    allowed_prefixes = f"{github_url}/", "https://redirect.github.com/"
-    parser.validateLink = lambda url: url.startswith(allowed_prefixes)  # type: ignore[method-assign]
-    parser.add_render_rule("html_inline", _render_inline_html)
-    return parser
-
-
-def _render_inline_html(_: object, tokens: Sequence[Token], index: int, *__: object) -> str:
-    """Drop an inline HTML tag if it is one of ecos's layout tags, and escape it otherwise."""
-    return (
-        "" if _OWN_LAYOUT_TAGS.fullmatch(tokens[index].content) else escape(tokens[index].content)
+    return replace(
+        page,
+        html=render_markdown(re.sub(r"\A#.*", "", introduction), github_url),
+        issues=[replace(issue, needs=needs[issue.key]) for issue in proposal.issues],
+        unticked=sorted(proposal.unticked),
+        dependencies=[row for row in comment.parse_dependencies(text) if row.ticked],
+        ending=render_markdown(comment.extract_closing_sections(text), github_url),
     )
 
 
-PAGES = (Page("/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live=False),)
+DRAFT_PAGE = Page(
+    "/drafts/{draft}",
+    message("Draft"),
+    "draft.html",
+    _show_draft,
+    live_while=lambda data: data["writing"] is not None,
+)
+PAGES = (DRAFT_PAGE,)

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from enum import StrEnum
 from functools import partial
 
-from bot.dashboard.actions import describe_open_question, format_item_path
+from bot.dashboard.actions import describe_open_question
 from bot.dashboard.cache import PageCache
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
@@ -21,6 +21,7 @@ from bot.dashboard.signals import (
 )
 from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
 from bot.dashboard.starting.typed_plan import may_type_plan
+from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.awareness.needs import (
     Entry,

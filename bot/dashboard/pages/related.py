@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from bot.dashboard.actions import submit_for_decision
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.submitting import submit_for_decision
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.suggestions.search import SuggestionSearch

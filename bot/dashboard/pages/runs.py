@@ -8,12 +8,12 @@ from collections.abc import Iterable
 from bot.dashboard.actions import (
     can_see_profile,
     describe_open_question,
-    format_item_path,
     is_profile_owner,
     list_profile_repositories,
 )
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
+from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.claims.rules import identify_wait_for_person
 from bot.features.runs.comment.feature import TEXTS

@@ -22,8 +22,6 @@ from bot.github.writes.marker import hash_text
 from bot.record.inbound import DashboardCommandSubmitted
 
 TYPED_PLAN_ROUTE = "/actions/split-text"
-MAX_TYPED_FORM_BYTES = 2_000_000
-"""More than the longest plan needs, so that a text which is too long comes back to be shortened."""
 MAX_ROLE_LOOKUPS = 10
 """The most roles that the home page asks GitHub for, to decide whether it shows the box."""
 _NOT_WRITTEN_TEXT = message(

@@ -141,6 +141,11 @@ class MastersSeen(FeatureInbound):
     """The draft that reports the changes, if there is one already."""
 
 
+def make_step_cause(draft: DraftId, step: str) -> str:
+    """Return the cause under which a step of ``draft`` is logged."""
+    return f"crew:{draft}:{step}"
+
+
 def make_report_cause(draft: DraftId) -> str:
     """Return the cause under which the final report of ``draft`` is logged."""
     return f"crew:{draft}:report"

@@ -203,6 +203,12 @@ def list_open_drafts(
     yield from (draft_id for _, draft_id in sorted(matching))
 
 
+def find_revision(draft_id: DraftId, state: State) -> DraftId | None:
+    """Return the draft that is being written to replace the open draft ``draft_id``, if there is one."""
+    drafts = OPEN_DRAFTS.of(state).items()
+    return next((other_id for other_id, other in drafts if other.revises == draft_id), None)
+
+
 def find_draft_in_comment(item: IssueId, comment: int, state: State) -> DraftId | None:
     """Return the open draft that ``comment`` proposes, or None if there is none."""
     for draft_id in list_open_drafts(item, state):

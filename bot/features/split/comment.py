@@ -195,6 +195,26 @@ def extract_closing_sections(text: str) -> str:
     return "\n".join(lines)
 
 
+def extract_issue_remarks(text: str) -> dict[str, str]:
+    """Return what stands between the heading and the block of each issue, by the issue's key."""
+    remarks = dict[str, str]()
+    key = ""
+    for piece in _split_lines_and_code_blocks(text):
+        if isinstance(piece, list):
+            key = ""
+        elif heading := _HEADING.match(piece):
+            key_match = _ISSUE_KEY.match(heading[1])
+            key = key_match[0] if key_match else ""
+        elif key:
+            remarks[key] = f"{remarks.get(key, '')}{piece}\n"
+    return remarks
+
+
+def are_passages_readable(value: str) -> bool:
+    """Return whether ``value`` has only line numbers and ranges of them, separated by commas."""
+    return all(map(_PASSAGE.fullmatch, filter(None, map(str.strip, value.split(",")))))
+
+
 def set_tick(text: str, key: str, *, ticked: bool) -> str:
     """Return the proposal ``text`` with the box of the issue or dependency ``key`` ticked or unticked."""
     lines = normalize_newlines(text).split("\n")
@@ -296,7 +316,7 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
             if is_manual is None:
                 return line
         fields[position] = tuple(filter(None, map(str.strip, value.split(","))))
-        if position == _PASSAGES_POSITION and not all(map(_PASSAGE.fullmatch, fields[position])):
+        if position == _PASSAGES_POSITION and not are_passages_readable(value):
             return line
     ranges = _PASSAGE.findall(",".join(fields.get(_PASSAGES_POSITION, ())))
     repository, skills, needs, lines = (fields.get(position, ()) for position in range(4))

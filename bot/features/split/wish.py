@@ -10,7 +10,6 @@ from bot.crews import step_order, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
 from bot.crews.proposal import (
-    MAX_PROPOSED_BODY_LENGTH,
     Proposal,
     ProposedDependency,
     ProposedIssue,
@@ -30,6 +29,9 @@ from bot.text.markdown.blocks import find_line_number
 from bot.text.plain import to_plain_line
 from bot.vocabulary import FactId
 
+MAX_WISH_LENGTH = 6_000
+"""The maximum length of a wish, in code points. It has room for several questions with their answers."""
+
 
 def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructions | None:
     """Return the instruction that a person gave for ``draft``, with the proposal that it revises, if any.
@@ -42,7 +44,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
         return None
     if isinstance(words, Span):
         words = (audience.words(words.text) or "")[words.start : words.end]
-    if not (words := to_plain_line(words, MAX_PROPOSED_BODY_LENGTH)):
+    if not (words := to_plain_line(words, MAX_WISH_LENGTH)):
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
         return SplitInstructions(words, None, ())

@@ -1,6 +1,7 @@
 // Signs in at an address with a key, and then follows one line of JSON after another from standard input.
 // A line has a page, and steps [role, beginning of the name, text to type]. The answer says whether all were there.
 // A step with the role "text" only looks for it. One with "combobox" chooses the option that has its text.
+// One with "value" checks the text of the field with that name.
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 
@@ -15,6 +16,10 @@ const home = page.url().replace(/\/?$/, "/");
 async function follow(path, steps) {
   await page.goto(home + path);
   for (const [role, name, text] of steps) {
+    if (role === "value") {
+      if (!(await page.locator(`[name="${name}"][value="${text}"]`).count())) return false;
+      continue;
+    }
     const pattern = new RegExp(`^${name}`);
     const control = (role === "text" ? page.getByText(pattern) : page.getByRole(role, { name: pattern })).first();
     if (!(await control.count())) return false;

@@ -72,7 +72,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await click(
             "",
             ("link", "Review the proposed"),
-            ("text", "waits for N1"),
+            ("value", "N2.needs", "N1"),
             apart,
             ("button", "Approve"),
         )
@@ -108,7 +108,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         await click("", ("button", "Split"))
         await up.says("has a proposal")
         await move_chart_to_app(laptop)
-        proposal = (("link", "Review the proposed"), ("text", "waits for N1"))
+        proposal = (("link", "Review the proposed"), ("value", "N2.needs", "N1"))
         await click("", *proposal, ("button", "Approve"))
 
         await up.says("opened noor/app#")

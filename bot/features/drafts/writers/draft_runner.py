@@ -16,7 +16,13 @@ from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.facts import Cited
-from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen
+from bot.features.drafts.inbounds import (
+    BRIEF_STEP,
+    CrewReported,
+    CrewStepped,
+    MastersSeen,
+    make_step_cause,
+)
 from bot.features.drafts.stamps import list_source_items, stamp_items
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
 from bot.features.drafts.writers import master_progress, plan_comparison
@@ -210,7 +216,7 @@ class DraftRunner(DraftWriter):
     ) -> None:
         """Log a step of a draft that ecos takes itself, without a model, and wait until it is decided."""
         text = self._make_stored_text(words, item, CREW_COMMENT_ID)
-        cause = f"crew:{name}:{step}"
+        cause = make_step_cause(name, step)
         stepped = CrewStepped(name, item, step, text.id, stands=stands)
         await self._context.propose(Received(stepped), cause, (text,))
         await self._context.wait_for_decision(cause)
@@ -295,7 +301,9 @@ class DraftRunner(DraftWriter):
                 step.answer if is_brief_valid else "", draft.item, CREW_COMMENT_ID
             )
             stepped = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
-            await self._context.propose(Received(stepped), f"crew:{name}:{step.name}", (answer,))
+            await self._context.propose(
+                Received(stepped), make_step_cause(name, step.name), (answer,)
+            )
 
     def _require_draft_and_brief(self, name: DraftId) -> tuple[Draft, Brief]:
         """Return the draft and its brief. Raise ``NoDraft`` if the draft has ended or the brief may no longer

@@ -1,0 +1,175 @@
+"""Builds the data of the form in which a person edits the proposal of a split."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from bot.crews.proposal import Passage
+from bot.dashboard.markdown import render_markdown
+from bot.dashboard.proposals.typed_input import TypedInput, separate_questions
+from bot.features.split import comment
+from bot.features.split.editing import YES, list_editable_issues, read_fields
+from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.texts import SplitMistake, render_split_problem
+from bot.features.split.verify import list_destination_repos, resolve_repository_name
+from bot.orchestrator.say.audience import Audience
+from bot.text.markdown.strip import strip_markdown
+from bot.vocabulary import IssueId, RepoId
+
+MAX_PASSAGE_CHARS = 70_000
+"""How much of the plan is shown for one issue, in code points. It is more than an issue can hold."""
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """A reason why a proposal is not saved, revised or approved."""
+
+    text: str
+    key: str = ""
+    """The proposed issue or dependency that has the problem, if one does."""
+
+
+@dataclass(frozen=True, slots=True)
+class ShownPassage:
+    lines: str
+    """The range of line numbers, such as ``12-30``."""
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class IssueCard:
+    """The fields of one proposed issue, with what the person typed in place of what is saved."""
+
+    key: str
+    is_ticked: bool
+    title: str
+    repository: str
+    full_repository: str
+    """The owner and name that ``repository`` stands for, or an empty text if that is unknown."""
+    needs: str
+    is_manual: bool
+    passage_ranges: str
+    body: str
+    skills: Sequence[str]
+    remarks_html: str
+    """What the comment says about the issue, such as why it is not ticked."""
+    passages: Sequence[ShownPassage]
+    is_changed_meanwhile: bool
+    crossed_values: Sequence[str]
+    """What somebody else has saved meanwhile in fields that the person has changed too."""
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    html: str
+    answer: str
+
+
+@dataclass(frozen=True, slots=True)
+class Editor:
+    """The contents of the form."""
+
+    cards: Sequence[IssueCard]
+    repositories: Sequence[str]
+    """The repositories in which an issue can be filed."""
+    dependencies: Sequence[comment.WrittenDependency]
+    questions: Sequence[Question]
+    wish: str
+    ending_html: str
+    """The closing sections of the proposal, without the questions."""
+    has_planner: bool
+    unplaced: Sequence[tuple[str, str]]
+    """The name and typed value of each field or question that the proposal no longer has."""
+
+
+def build_editor(
+    text: str, plan: IssueId, readers: Audience, typed: TypedInput, *, has_planner: bool
+) -> Editor:
+    """Return the form for the proposal ``text``. ``readers`` sees what both the viewer and the plan's readers see."""
+    saved = read_fields(text)
+    fields = {**saved, **typed.changes}
+    questions, ending = separate_questions(text)
+    all_typed = {**typed.changes, **typed.answers}
+    destinations = (_get_full_name(repo, readers) for repo in list_destination_repos(plan, readers))
+    return Editor(
+        repositories=sorted(destinations, key=str.casefold),
+        cards=[*_build_cards(text, plan, readers, typed)],
+        dependencies=[
+            comment.WrittenDependency(row.key, row.items, fields[f"{row.key}.ticked"] == YES)
+            for row in comment.parse_dependencies(text)
+        ],
+        questions=[
+            Question(render_markdown(question, readers.pages), typed.answers.get(question, ""))
+            for question in questions
+        ],
+        wish=typed.wish,
+        ending_html=render_markdown(ending, readers.pages),
+        has_planner=has_planner,
+        unplaced=[
+            (name, value)
+            for name, value in all_typed.items()
+            if name not in saved and name not in questions
+        ],
+    )
+
+
+def _build_cards(
+    text: str, plan: IssueId, readers: Audience, typed: TypedInput
+) -> Iterator[IssueCard]:
+    saved = read_fields(text)
+    fields = {**saved, **typed.changes}
+    changed_meanwhile = [
+        name
+        for name, value in saved.items()
+        if typed.shown and value not in (typed.shown.get(name), typed.changes.get(name))
+    ]
+    plan_lines = read_whole_plan(plan, readers).lines
+    remarks = comment.extract_issue_remarks(text)
+    issues = list_editable_issues(comment.parse_proposal(text))
+    issues.sort(key=lambda issue: int(issue.key.removeprefix("N")))
+    for issue in issues:
+        key = issue.key
+        chosen_repo = resolve_repository_name(fields[f"{key}.repository"], readers)
+        changed_names = [name for name in changed_meanwhile if name.startswith(f"{key}.")]
+        yield IssueCard(
+            key=key,
+            is_ticked=fields[f"{key}.ticked"] == YES,
+            title=fields[f"{key}.title"],
+            repository=fields[f"{key}.repository"],
+            full_repository=_get_full_name(chosen_repo, readers) if chosen_repo else "",
+            needs=fields[f"{key}.needs"],
+            is_manual=fields[f"{key}.manual"] == YES,
+            passage_ranges=fields[f"{key}.passages"],
+            body=fields[f"{key}.body"],
+            skills=issue.skills,
+            remarks_html=render_markdown(remarks.get(key, ""), readers.pages),
+            passages=[*_read_passages(issue.passages, plan_lines)],
+            is_changed_meanwhile=bool(changed_names),
+            crossed_values=[saved[name] for name in changed_names if name in typed.changes],
+        )
+
+
+def _get_full_name(repo: RepoId, readers: Audience) -> str:
+    return str(readers.state.repositories[repo].snapshot.name)
+
+
+def describe_mistakes(mistakes: Sequence[SplitMistake], readers: Audience) -> Iterator[Problem]:
+    """Yield each mistake in the words of the reply that would refuse an approval."""
+    for mistake in mistakes:
+        sentence = render_split_problem(
+            mistake.key, mistake.what, mistake.item, readers, mistake.words
+        )
+        words = " ".join(strip_markdown(sentence).split())
+        yield Problem(words.removeprefix(mistake.key).lstrip(",: "), mistake.key)
+
+
+def _read_passages(
+    passages: Sequence[Passage], plan_lines: Sequence[str]
+) -> Iterator[ShownPassage]:
+    room = MAX_PASSAGE_CHARS
+    for passage in passages:
+        text = "\n".join(plan_lines[max(passage.first - 1, 0) : passage.last])
+        if len(text) > room:
+            yield ShownPassage(str(passage), f"{text[:room]}…")
+            return
+        yield ShownPassage(str(passage), text)
+        room -= len(text)

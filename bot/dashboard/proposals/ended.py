@@ -1,0 +1,88 @@
+"""Builds the page of a draft that is not open: why it failed, where to go on, and what the person had typed."""
+
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, replace
+
+from bot.crews import strict_json
+from bot.dashboard.page import BotParts, FormPage, Viewer
+from bot.dashboard.proposals.typed_input import TypedInput
+from bot.dashboard.submitting import format_item_path
+from bot.dashboard.translation import message
+from bot.features.drafts.handlers import APPROVAL_PERMISSION
+from bot.features.drafts.inbounds import (
+    BRIEF_STEP,
+    CrewReported,
+    CrewStepped,
+    make_report_cause,
+    make_step_cause,
+)
+from bot.features.drafts.table import list_open_drafts
+from bot.features.drafts.texts import TEXTS
+from bot.orchestrator.why.cause_history import read_cause_events
+from bot.record.draft import CrewFault, DraftPurpose
+from bot.record.inbound import Inbound
+from bot.record.payload import Received
+from bot.vocabulary import DraftId
+
+NOT_OPEN_MESSAGE = message("This draft is not open, or you may not see it.")
+
+
+@dataclass(frozen=True, slots=True)
+class EndedDraft:
+    """The data of ``proposal/ended.html``."""
+
+    error: str
+    unsaved: Sequence[tuple[str, str]]
+    """The name and typed value of each changed field."""
+    wish: str
+    """The answers and wishes that no proposal follows."""
+    fault: str = ""
+    """Why no proposal was written."""
+    plan_path: str = ""
+    proposal_path: str = ""
+    """The page of the proposal that is open for the same plan."""
+
+
+async def build_ended_page(
+    name: DraftId, viewer: Viewer, parts: BotParts, typed: TypedInput, error: str = NOT_OPEN_MESSAGE
+) -> FormPage:
+    """Return the page for a draft that cannot be shown. It is the same for a hidden draft as for a missing one."""
+    ended = EndedDraft(error, [*typed.changes.items()], typed.words_for_planner)
+    state = viewer.audience.state
+    report = _read_inbound(make_report_cause(name), parts)
+    if (
+        isinstance(report, CrewReported)
+        and report.item in state.items
+        and await viewer.has_permission(APPROVAL_PERMISSION, report.item.repo)
+    ):
+        open_splits = [*list_open_drafts(report.item, state, DraftPurpose.SPLIT)]
+        ended = replace(
+            ended,
+            plan_path=f"/issues/{format_item_path(viewer, report.item)}",
+            proposal_path=f"/drafts/{open_splits[-1]}" if open_splits else "",
+        )
+        if report.fault is CrewFault.EMPTY:
+            ended = replace(ended, error=message("ecos found nothing to propose."))
+        elif report.body is None:
+            texts = TEXTS[state.policy.language]
+            fault = str(texts.why_failed(fault=report.fault.value)) if report.fault else ""
+            ended = replace(ended, error=message("No proposal was written."), fault=fault)
+        if report.body is None:
+            ended = replace(ended, wish=_read_wish(name, parts))
+    return FormPage("proposal/ended.html", message("Draft"), asdict(ended), 404)
+
+
+def _read_wish(name: DraftId, parts: BotParts) -> str:
+    """Return the wish that the planner of a draft got, unless there was none or it is erased."""
+    step = _read_inbound(make_step_cause(name, BRIEF_STEP), parts)
+    text = parts.ledger.get_text(step.answer) if isinstance(step, CrewStepped) else None
+    try:
+        wish = strict_json.parse_brief(text or "").wish
+    except strict_json.MalformedJson:
+        return ""
+    return wish.words if wish else ""
+
+
+def _read_inbound(cause: str, parts: BotParts) -> Inbound | None:
+    payloads = (event.payload for event in read_cause_events(cause, parts.ledger))
+    return next((payload.inbound for payload in payloads if isinstance(payload, Received)), None)

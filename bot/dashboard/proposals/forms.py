@@ -1,0 +1,313 @@
+"""Handles the buttons of a draft's page. If one fails, the page comes back with all that the person typed."""
+
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import asdict, dataclass, replace
+from functools import partial
+
+import structlog
+
+from bot.dashboard.page import Forbidden, FormPage, NotFound, Request, Viewer
+from bot.dashboard.pages.drafts import (
+    DRAFT_PAGE,
+    describe_draft,
+    narrow_to_readers,
+    read_draft_text,
+)
+from bot.dashboard.proposals.editor import Problem, describe_mistakes
+from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
+from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
+from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.submitting import (
+    DECISION_TIMEOUT_SECONDS,
+    PageOutdated,
+    authorize_form_item,
+    raise_if_refused,
+    record_together_choice,
+    submit_for_decision,
+)
+from bot.dashboard.threads import run_in_thread
+from bot.dashboard.translation import message
+from bot.errors import Outage, UserMistake
+from bot.features.drafts.handlers import APPROVAL_PERMISSION, make_draft_id
+from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw, is_same_text
+from bot.features.drafts.proposal_editing import ProposalEditSubmitted
+from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
+from bot.features.split import comment
+from bot.features.split.editing import ProposalFields, write_fields
+from bot.features.split.planner_choice import has_planner
+from bot.features.split.texts import SplitRefused
+from bot.features.split.wish import MAX_WISH_LENGTH
+from bot.features.split.writer import COMMENT_PADDING
+from bot.record.action import make_action_id
+from bot.record.draft import DraftPurpose
+from bot.record.inbound import Actor, DashboardCommandSubmitted
+from bot.record.message import MistakeKind
+from bot.record.text import Span
+from bot.system.tasks import wait_for
+from bot.vocabulary import DraftId, TextId
+
+_CHANGED_MESSAGE = message(
+    "This has changed since you loaded the page. What you typed is kept below, and is not saved yet. Read it again."
+)
+_ENDED_MESSAGE = message("This has changed since you loaded the page: the draft is no longer open.")
+_OUTAGE_MESSAGE = message(
+    "GitHub or a part of ecos does not answer, so this is not confirmed. "
+    "What you typed is kept below. Try again in a minute."
+)
+_HIDDEN_TEXT_MESSAGE = message(
+    "Remove what GitHub could hide: `<!`, `<?`, link definitions and invisible characters."
+)
+SAVED_MESSAGE = message("Your changes are saved, also in the comment on GitHub.")
+
+
+class _Refused(UserMistake):
+    """Raised with the problems of single issues of a proposal."""
+
+    def __init__(self, problems: Sequence[Problem]) -> None:
+        super().__init__(problems[0].text)
+        self.problems = problems
+
+
+@dataclass(frozen=True, slots=True)
+class _Submission:
+    """A submitted form of an open draft, from somebody who may approve that."""
+
+    viewer: Viewer
+    user: Actor
+    request: Request
+    name: DraftId
+    draft: Draft
+    shown: TextId
+    """The version that the page showed."""
+    typed: TypedInput
+
+
+_Button = Callable[[_Submission], Awaitable[str | FormPage]]
+
+
+async def _handle_form(press: _Button, viewer: Viewer, request: Request) -> str | FormPage:
+    """Check the viewer's rights and run a button. Return the path to go to, or the page with the problems."""
+    assert viewer.user is not None
+    name = DraftId(request.form.get("draft", ""))
+    shown = TextId(request.form.get("version", ""))
+    typed = await run_in_thread(read_typed_input, request.form, viewer.audience.words(shown) or "")
+    problems: Sequence[Problem]
+    status = 400
+    try:
+        item = await authorize_form_item(viewer, request, APPROVAL_PERMISSION)
+        draft = OPEN_DRAFTS.of(request.parts.state).get(name)
+        if draft is not None and draft.item == item:
+            return await press(
+                _Submission(
+                    viewer=viewer,
+                    user=viewer.user,
+                    request=request,
+                    name=name,
+                    draft=draft,
+                    shown=shown,
+                    typed=typed,
+                )
+            )
+        problems = [Problem(_ENDED_MESSAGE)]
+    except (Forbidden, NotFound):
+        raise
+    except PageOutdated:
+        problems = [Problem(_CHANGED_MESSAGE)]
+    except _Refused as refusal:
+        problems = refusal.problems
+    except UserMistake as mistake:
+        problems = [Problem(str(mistake))]
+    except (Outage, TimeoutError) as outage:
+        structlog.get_logger().warning(f"dashboard: a draft's form is not decided yet: {outage!r}")
+        problems = [Problem(_OUTAGE_MESSAGE)]
+        status = 503
+    return replace(await _show_form_again(name, viewer, request, typed, problems), status=status)
+
+
+async def _show_form_again(
+    name: DraftId, viewer: Viewer, request: Request, typed: TypedInput, problems: Sequence[Problem]
+) -> FormPage:
+    """Return the draft's page with ``typed`` in its form, or else a page from which that can be copied."""
+    page = None
+    with suppress(Outage):
+        page = await describe_draft(name, viewer, request.parts, typed, problems)
+    if page is None or page.text is None:
+        error = problems[0].text if problems else _OUTAGE_MESSAGE
+        return await build_ended_page(name, viewer, request.parts, typed, error)
+    return FormPage(DRAFT_PAGE.template, DRAFT_PAGE.title, asdict(page), 200)
+
+
+async def _save_draft(form: _Submission) -> str | FormPage:
+    """Save the edits. What is typed or chosen, and is no part of the proposal, stays in the form."""
+    await _store_edits(form)
+    typed = form.typed
+    preselected = await get_together_choice(form.viewer, form.draft.item)
+    if not typed.words_for_planner and typed.together in (None, preselected):
+        return f"/drafts/{form.name}"
+    page = await _show_form_again(form.name, form.viewer, form.request, typed, ())
+    return replace(page, confirmation=SAVED_MESSAGE)
+
+
+async def _approve_draft(form: _Submission) -> str:
+    """Save the edits, and approve exactly that version."""
+    if form.typed.words_for_planner:
+        raise UserMistake(
+            message(
+                "The planner has not seen your answers or wishes. "
+                "Ask for a revision, or empty those fields and approve."
+            )
+        )
+    version = await _store_edits(form)
+    parts = form.request.parts
+    plan = form.draft.item
+    if form.typed.together is not None:
+        # First, since a runner may take the issues as soon as they are filed.
+        await record_together_choice(plan, form.viewer, parts, together=form.typed.together)
+    command = DashboardCommandSubmitted(plan, form.user, ("approve", form.name), version)
+    answers = await submit_for_decision(parts, command)
+    for answer in answers:
+        if isinstance(answer, SplitRefused):
+            mistakes = describe_mistakes(answer.mistakes, narrow_to_readers(form.viewer, plan))
+            raise _Refused(
+                [Problem(message("It is not approved, and nothing was filed.")), *mistakes]
+            )
+    raise_if_refused(answers, plan, form.viewer)
+    return "/"
+
+
+async def _reject_draft(form: _Submission) -> str:
+    if form.draft.body != form.shown:
+        raise PageOutdated
+    command = DashboardCommandSubmitted(
+        form.draft.item, form.user, ("reject", form.name), form.shown
+    )
+    raise_if_refused(
+        await submit_for_decision(form.request.parts, command), command.item, form.viewer
+    )
+    return "/"
+
+
+async def _revise_draft(form: _Submission) -> str:
+    """Save the edits, give the answers and the wish to the planner, and return the path of the new draft."""
+    calls = form.request.parts.calls
+    words = form.typed.words_for_planner
+    await _require_editable(form)
+    if not has_planner(calls.ports, form.draft.agent):
+        raise UserMistake(message("A revision needs a planner: your coding agent, or a model."))
+    if not words:
+        raise UserMistake(message("Answer a question, or say what the planner should change."))
+    if len(words) > MAX_WISH_LENGTH:
+        raise UserMistake(
+            message(
+                "Shorten your answers and wishes: with their questions, they may have 6,000 characters."
+            )
+        )
+    if "<!--" in words:  # The planner would not get what follows.
+        raise UserMistake(_HIDDEN_TEXT_MESSAGE)
+    version = await _store_edits(form)
+    plan = form.draft.item
+    text = calls.build_text(words, plan)
+    command = DashboardCommandSubmitted(
+        plan, form.user, ("split",), version, Span(text.id, 0, len(text.content))
+    )
+    cause, answers = await wait_for(
+        calls.submit_and_await_decision(command, text), DECISION_TIMEOUT_SECONDS
+    )
+    raise_if_refused(answers, plan, form.viewer)
+    return f"/drafts/{make_draft_id(cause, plan)}"
+
+
+async def _require_editable(form: _Submission) -> str:
+    """Return the current text of the draft. Raises UserMistake if the viewer cannot change it now."""
+    text = await read_draft_text(form.draft, form.viewer)
+    if text is None or form.draft.purpose is not DraftPurpose.SPLIT:
+        raise UserMistake(NOT_OPEN_MESSAGE)
+    if find_revision(form.name, form.request.parts.state):
+        raise UserMistake(
+            message(
+                "A revision is being written, and would not have these changes. Make them in the new proposal."
+            )
+        )
+    return text
+
+
+async def _store_edits(form: _Submission) -> TextId:
+    """Make what the form shows the current version of the draft, and return that version.
+
+    Raises PageOutdated if the draft has a change that the person has not seen.
+    """
+    changes = form.typed.changes
+    if not changes:
+        if form.draft.body != form.shown:
+            raise PageOutdated
+        return form.shown
+    current_text = await _require_editable(form)
+    if problems := [*_check_fields(changes)]:
+        raise _Refused([Problem(message("Your changes are not saved yet.")), *problems])
+    readers = narrow_to_readers(form.viewer, form.draft.item)
+    shown_text = readers.words(form.shown) or ""
+    text = await run_in_thread(write_fields, shown_text, changes, readers.language)
+    if form.draft.body and is_same_text(text, current_text):  # The form was sent twice.
+        return form.draft.body
+    if form.draft.body != form.shown:
+        raise PageOutdated
+    if find_placement_flaw(text, COMMENT_PADDING):
+        raise UserMistake(
+            message("The proposal would not fit into one comment on GitHub. Shorten some texts.")
+        )
+    if find_text_flaw(text):
+        raise UserMistake(_HIDDEN_TEXT_MESSAGE)
+    return await wait_for(_write_on_github(form, text), DECISION_TIMEOUT_SECONDS)
+
+
+def _check_fields(changes: ProposalFields) -> Iterator[Problem]:
+    """Yield a problem for each value that a proposal cannot hold."""
+    for name, value in changes.items():
+        key, _, field = name.partition(".")
+        if field == "title" and not value:
+            yield Problem(message("It needs a title. To leave an issue out, untick it."), key)
+        elif field == "passages" and not comment.are_passages_readable(value):
+            yield Problem(message("Write its passages as line numbers, such as `3-10, 14`."), key)
+        elif find_text_flaw(value) is MistakeKind.DRAFT_HIDES:
+            yield Problem(_HIDDEN_TEXT_MESSAGE, key)
+
+
+async def _write_on_github(form: _Submission, words: str) -> TextId:
+    """Have ``words`` written into the proposal's comment, wait until they are the draft's, and return their version."""
+    parts = form.request.parts
+    plan = form.draft.item
+    text = parts.calls.build_text(words, plan)
+    edit = ProposalEditSubmitted(plan, form.name, form.user, form.shown, text.id)
+    cause, answers = await parts.calls.submit_and_await_decision(edit, text)
+    raise_if_refused(answers, plan, form.viewer)
+    action_id = make_action_id(cause, 0)
+    await parts.calls.replica.wait_until(lambda: action_id not in parts.state.outbox)
+    draft = OPEN_DRAFTS.of(parts.state).get(form.name)
+    if draft is None or draft.body is None:
+        raise UserMistake(_ENDED_MESSAGE)
+    if is_same_text(form.viewer.audience.words(draft.body), words):
+        return draft.body
+    if draft.body != form.shown:
+        raise PageOutdated
+    if any(isinstance(outcome, str) for outcome in parts.calls.list_outcomes(cause)):
+        raise UserMistake(
+            message(
+                "GitHub refused the edit. "
+                "Check that the proposal’s comment still exists, and that ecos may write there."
+            )
+        )
+    raise UserMistake(
+        message(
+            "Nothing is saved: the comment on GitHub is missing, or has an edit that ecos has not read yet. "
+            "Try again in a few minutes."
+        )
+    )
+
+
+DRAFT_BUTTONS = {
+    "/actions/approve": partial(_handle_form, _approve_draft),
+    "/actions/reject": partial(_handle_form, _reject_draft),
+    "/actions/save-draft": partial(_handle_form, _save_draft),
+    "/actions/revise": partial(_handle_form, _revise_draft),
+}

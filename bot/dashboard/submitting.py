@@ -1,0 +1,126 @@
+"""What the handlers of forms share: they check the viewer's role, submit to the bot, and read its refusals."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.dashboard.page import (
+    BotParts,
+    Forbidden,
+    NotFound,
+    Request,
+    Viewer,
+)
+from bot.dashboard.starting.offers import act_as_operator, may_start_agents
+from bot.dashboard.translation import message
+from bot.errors import Outage, UserMistake
+from bot.features.runs.service.requesting import (
+    RunsWithOtherPlan,
+    set_run_together,
+)
+from bot.orchestrator.say.replies import render_reply
+from bot.record.inbound import FeatureInbound
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.text import Text
+from bot.state.feature_tables.joint_runs import get_stored_together_choice
+from bot.system.tasks import wait_for
+from bot.text.markdown.strip import strip_markdown
+from bot.vocabulary import IssueId, Permission
+
+DECISION_TIMEOUT_SECONDS = 20.0
+"""How long a submitted form waits for the bot's decision."""
+_PAGE_OUTDATED_MESSAGE = message(
+    "This has changed since you loaded the page. Go back, reload, and read it again."
+)
+_NO_RIGHT_MESSAGE = message(
+    "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
+)
+_OUTDATED_MISTAKE_KINDS = (
+    MistakeKind.NO_SUCH_ITEM,
+    MistakeKind.NO_SUCH_DRAFT,
+    MistakeKind.DRAFT_EDITED_SINCE,
+)
+
+
+class PageOutdated(UserMistake):
+    """Raised for a form whose subject has changed since its page was loaded."""
+
+    def __init__(self) -> None:
+        super().__init__(_PAGE_OUTDATED_MESSAGE)
+
+
+def format_item_path(viewer: Viewer, item: IssueId) -> str:
+    """Return ``OWNER/REPO/NUMBER``, by which forms and URL paths name ``item``."""
+    return f"{viewer.audience.state.repositories[item.repo].snapshot.name}/{item.number}"
+
+
+async def submit_for_decision(
+    parts: BotParts, inbound: FeatureInbound, *texts: Text
+) -> Sequence[Message]:
+    """Submit ``inbound`` to the bot, and return the messages of its decision. Raises Outage if it takes too long."""
+    try:
+        _, messages = await wait_for(
+            parts.calls.submit_and_await_decision(inbound, *texts), DECISION_TIMEOUT_SECONDS
+        )
+    except TimeoutError:
+        raise Outage("a form is not decided yet") from None
+    return messages
+
+
+def raise_if_refused(answers: Sequence[Message], item: IssueId, viewer: Viewer) -> None:
+    """Raise UserMistake or Forbidden if the ``answers`` to a form about ``item`` refuse it."""
+    refusals = tuple(answer for answer in answers if answer.failed)
+    kinds = {refusal.kind for refusal in refusals if isinstance(refusal, MistakeNoted)}
+    if MistakeKind.NOT_PERMITTED in kinds:
+        raise Forbidden(_NO_RIGHT_MESSAGE)
+    if kinds.intersection(_OUTDATED_MISTAKE_KINDS):
+        raise PageOutdated
+    if refusals:
+        repository = viewer.audience.state.repositories[item.repo].snapshot
+        text = render_reply(refusals, replace(viewer.audience, where=repository))
+        raise UserMistake(strip_markdown(text))
+
+
+async def authorize_form_item(
+    viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE
+) -> IssueId:
+    """Return the item that the form names, after checking that the viewer has the ``needed`` role in its repository.
+
+    The check comes first, so that a viewer who lacks the role adds nothing to the log.
+    """
+    names = request.form.get("item", "").split("/")
+    if len(names) != 3:
+        raise NotFound
+    item = viewer.find_item(*names)
+    if not (await viewer.role(item.repo)).is_at_least(needed):
+        raise Forbidden(_NO_RIGHT_MESSAGE)
+    return item
+
+
+async def record_together_choice(
+    plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool
+) -> None:
+    """Record whether the issues of ``plan`` run together, if that choice has changed. Raises Outage.
+
+    Call it before any of the issues is requested.
+    """
+    assert viewer.user is not None
+    if together == get_stored_together_choice(plan, parts.state):
+        return
+    if not await may_start_agents(viewer, plan.repo):
+        raise Forbidden(message("Only the operator may start agents."))
+    operator = await act_as_operator(parts)
+    try:
+        await wait_for(
+            set_run_together(parts.calls, operator, plan, viewer.user, together),
+            DECISION_TIMEOUT_SECONDS,
+        )
+    except RunsWithOtherPlan:
+        # The refusal names that plan, which the viewer may not see.
+        raise UserMistake(
+            message(
+                "Some of its issues already run together with another plan. "
+                "End that first, with ecos run PLAN --no-together."
+            )
+        ) from None
+    except TimeoutError:
+        raise Outage("a form is not decided yet") from None
