@@ -58,7 +58,7 @@ class PlannedSite(Site):
     """A model has proposed one issue and asked one question. It gives ``answer`` to each job."""
 
     def __init__(self) -> None:
-        question = LeftOut("T3", "Mail or <b>pager</b>?", Verdict.QUESTION)
+        question = LeftOut("T3", "Mail or pager?", Verdict.QUESTION)
         self.answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), (question,)))
         super().__init__(course=SimulationSettings(crew=self._plan))
         self.rewrite("anna", HERE, PLAN)

@@ -202,7 +202,7 @@ def test_revision_gives_the_planner_answers_and_edits_and_leads_to_the_new_propo
 
     site.settle()
     wish = site.jobs[-1].brief.wish
-    assert wish.words.endswith("`Mail or <b>pager</b>?` → By mail Shorter --agent other")
+    assert wish.words.endswith("`Mail or pager?` → By mail Shorter --agent other")
     assert wish.earlier.issues[0].title == "Measure it"
     assert DraftForm(anna, new_path).fields["N1.title"] == "Revised"
 
@@ -242,6 +242,18 @@ def test_edit_that_github_does_not_take_stays_in_the_form_and_can_be_sent_again(
     assert form.press("approve").is_redirect
     site.settle()
     assert site.filed()[-1].title == "Mine"
+
+
+@long
+def test_page_shows_a_saved_mistake_and_a_changed_plan_before_any_approval():
+    site = build_site_with_split()
+    anna = Visitor(site, "anna")
+    assert anna.json(site.page())["problems"] == []
+    DraftForm(anna, site.page()).press("save-draft", {"N3.needs": "N9"})
+    assert [problem["key"] for problem in anna.json(site.page())["problems"]] == ["N3"]
+    site.rewrite("anna", HERE, f"More words.\n\n{PLAN}")
+    site.settle()
+    assert "The plan has changed" in anna.html(site.page())
 
 
 @long

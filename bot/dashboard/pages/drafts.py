@@ -19,7 +19,7 @@ from bot.dashboard.page import (
     format_iso_time,
 )
 from bot.dashboard.pages.preflight import describe_preflight
-from bot.dashboard.proposals.editor import Editor, Problem, build_editor
+from bot.dashboard.proposals.editor import Editor, Problem, build_editor, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.starting.offers import get_together_choice
@@ -31,11 +31,13 @@ from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
 from bot.features.drafts.texts import can_be_approved, describe_activity
 from bot.features.split import comment
+from bot.features.split.approval import is_split_stale, list_issue_mistakes
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.planner_choice import choose_planning_profile, has_planner
 from bot.features.split.texts import TEXTS
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
+from bot.state.model import State
 from bot.vocabulary import DraftId, IssueId, Language, TextId
 
 
@@ -152,8 +154,23 @@ async def describe_draft(
         await run_in_thread(_add_saved_split, page, text, parts.pages),
         editor=await run_in_thread(build, text, draft.item, readers, typed),
         preflight=await describe_preflight(viewer, draft.item, parts),
+        problems=problems or await run_in_thread(_list_problems, draft, parts.state, readers),
         revision=find_revision(name, parts.state),
     )
+
+
+def _list_problems(draft: Draft, state: State, readers: Audience) -> list[Problem]:
+    """List why the saved version of a split could not be approved."""
+    if is_split_stale(draft, state):
+        return [
+            Problem(
+                message(
+                    "The plan has changed since this proposal was made, so it cannot be approved. "
+                    "Reject it, and split the plan again."
+                )
+            )
+        ]
+    return [*describe_mistakes(list_issue_mistakes(draft, state, readers.words), readers)]
 
 
 def _describe_writing(draft: Draft, viewer: Viewer, parts: BotParts) -> Writing:

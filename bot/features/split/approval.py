@@ -46,7 +46,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.text import Span
+from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -153,12 +153,9 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
         draft = OPEN_DRAFTS.of(asked.state).get(draft_id)
         if draft is None or draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
             continue
-        plan = asked.state.items[draft.item]
-        entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
-        plan_texts = get_plan_version(draft.item, asked.state).texts
-        texts = filter(None, (draft.body, plan.title, *plan_texts, entries and entries.text))
+        texts = _list_texts_to_verify(draft, asked.state)
         contents = (
-            await asking.read_texts(TextRequest(tuple(texts), (), build_grammar_settings()))
+            await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))
         ).contents
         if draft.body in contents:
             parts, mistakes = _parse_and_verify_parts(draft.body, draft.item, asked.state, contents)
@@ -186,6 +183,24 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
                 )
             )
     return tuple(details), ()
+
+
+def list_issue_mistakes(
+    draft: Draft, state: State, get_text: TextLookup
+) -> tuple[SplitMistake, ...]:
+    """List the mistakes in the ticked issues of ``draft`` that an approval finds without asking GitHub."""
+    assert draft.body is not None, "only what is drafted is verified"
+    contents = {text: get_text(text) or "" for text in _list_texts_to_verify(draft, state)}
+    _, mistakes = _parse_and_verify_parts(draft.body, draft.item, state, contents)
+    return mistakes[:MAX_REPORTED_MISTAKES]
+
+
+def _list_texts_to_verify(draft: Draft, state: State) -> tuple[TextId, ...]:
+    """List the stored texts of a proposal and of its plan."""
+    title = state.items[draft.item].title
+    entries = PLAN_ENTRIES.of(state).get(draft.item)
+    plan_texts = get_plan_version(draft.item, state).texts
+    return tuple(filter(None, (draft.body, title, *plan_texts, entries and entries.text)))
 
 
 def _parse_and_verify_parts(
