@@ -196,6 +196,7 @@ class _ProposalRenderer:
             unticked_keys = [issue.key for issue in written]
         opening = (
             f"## {self._say.title()}\n\n{signature}",
+            *self._warn_of_repos_without_issue(issues),
             *self._describe_manual_steps(written),
             *self._warn_of_external_urls(issues),
             *self._explain_missing_copies(issues),
@@ -265,6 +266,7 @@ class _ProposalRenderer:
     ) -> tuple[IssueId, ...]:
         """List the repositories and items that the proposal names."""
         repos = (*(checked.repo for checked in issues), *self._find_repos_of_cited_files(verified))
+        repos += tuple(list_given_repositories(self._brief.target, self._audience))
         cites = {IssueId(repo, 0) for repo in repos}
         cites.update(similar, (problem.item for problem in verified.problems if problem.item))
         cites.update(item for checked in issues for item in checked.waits_for)

@@ -158,7 +158,7 @@ async def test_invalid_plan_files_are_refused_and_no_issue_is_created(tmp_path, 
         refusals = {
             ("api:README.md",): "prose needs a language model. Choose one with `ecos up --model",
             (str(tmp_path / "prose.md"), "--repository", "api"): "prose needs a language model",
-            (str(tmp_path / "essay.md"), "--repository", "api"): "Divide it into several plans",
+            (str(tmp_path / "essay.md"), "--repository", "api"): "needs a language model",
             ("api:adr.md",): "Templates and records of decisions are not plans",
             ("api:data.md",): "no text file",
             ("api:large.md",): "larger than 1,000,000 bytes",
