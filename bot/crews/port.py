@@ -82,6 +82,8 @@ class Finished:
     """The planner's last proposal in a split, not yet verified. It is None if the planner made none."""
     model: str = ""
     """The name of the model that was asked. It is empty if none was, or if the name is not known."""
+    agent: str = ""
+    """The profile whose agent was asked in place of a crew."""
 
 
 class Crews(Protocol):

@@ -89,6 +89,16 @@ class CrewFault(StrEnum):
     """The issue's text contains no plan, so nothing is written."""
     UNGROUNDED = "ungrounded"
     """The source texts are gone, or may not be shown any more, so nothing is written."""
+    NO_RUNNER = "no-runner"
+    """No runner took the job. This value and those below are for a profile's agent that works in place of a crew."""
+    NO_CHECKOUT = "no-checkout"
+    AGENT_PAUSED = "agent-paused"
+    AGENT_LIMIT = "agent-limit"
+    AGENT_FAILED = "agent-failed"
+    AGENT_STOPPED = "agent-stopped"
+    NO_ANSWER_FILE = "no-answer-file"
+    HUGE_ANSWER = "huge-answer"
+    INVALID_ANSWER = "invalid-answer"
 
 
 @dataclass(frozen=True, slots=True)

@@ -92,6 +92,8 @@ class IssueFiles:
         name = re.sub("[/#]", "+", item.lower())
         self.scratch = root / "issues" / name
         self.log = root / "logs" / f"{name}.log"
+        self.attachments = root / "logs" / f"{name}.attached"
+        """The local files for the issue's readings. They lie with the logs, and expire like those."""
         self._saved_path = root / "issues" / f"{name}.json"
         self._temporary_path = root / "issues" / f"{name}.new"
         self._lock_path = root / "issues" / f"{name}.lock"
@@ -147,6 +149,15 @@ class Folder:
         make_private_folder(self.root)
         return Folder(self.root.resolve())
 
+    def create_subfolders(self) -> None:
+        make_private_folder(self.root)
+        for name in ("runners", "issues", "logs", "work"):
+            make_private_folder(self.root / name)
+
+    def get_reading_files(self, profile: str) -> IssueFiles:
+        """Return the lock and the scratch folder for the readings of ``profile``."""
+        return IssueFiles(self.root, f"{profile}#read")
+
     def get_issue_files(self, item: str) -> IssueFiles:
         """Return the files of the issue ``item``, which is written as ``owner/name#12``."""
         return IssueFiles(self.root, item)
@@ -168,11 +179,7 @@ class Folder:
 
         After a restart the name is the same, so the runner gets its attempts back.
         """
-        for folder in (
-            self.root,
-            *(self.root / name for name in ("runners", "issues", "logs", "work")),
-        ):
-            make_private_folder(folder)
+        self.create_subfolders()
         for number in count(1):
             path = self.root / "runners" / f"{profile}-{number}"
             try:

@@ -25,6 +25,7 @@ from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.cleaning import FolderCleaner
 from bot.runner.disk_guard import DiskGuard
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.reading.job import try_reading
 from bot.runner.result import AttemptResult
 from bot.runner.saved_reports import post_overdue_reports
 from bot.system.tasks import cancel_and_wait, wait_for
@@ -106,12 +107,13 @@ class AgentRunner:
         side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
             side_tasks.append(asyncio.create_task(self._watch_chores()))
+            side_tasks.append(asyncio.create_task(self._do_readings()))
         removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
         for task in (*side_tasks, removal_task):
             task.add_done_callback(self._stop_if_task_failed)
         try:
             await self._stopping.wait()
-            await cancel_and_wait(*side_tasks)
+            await cancel_and_wait(*side_tasks, repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS)
             await self._shut_down_slots()
         finally:
             await cancel_and_wait(
@@ -219,6 +221,21 @@ class AgentRunner:
                     await self._parts.bot.call_if_offered(OFFER_MERGE_TESTS, offer)
                     offered = offer
             await self._try_due_chores()
+            await asyncio.sleep(CHORE_POLL_SECONDS)
+
+    async def _do_readings(self) -> None:
+        """Do the readings of the profile beside the slots, since a person waits for each."""
+        while True:
+            with suppress(Outage):  # The slots report it.
+                chores = await self._parts.bot.call_if_offered(
+                    CHORES, ListChores(self._parts.profile.name)
+                )
+                readings = chores.readings if chores else ()
+                for reading in readings:
+                    try:
+                        await try_reading(self._parts, reading.name)
+                    except (OSError, Misconfigured, UserMistake) as error:
+                        self._report_notice(f"{reading.profile} cannot read: {error}")
             await asyncio.sleep(CHORE_POLL_SECONDS)
 
     async def _withdraw_offer(self) -> None:

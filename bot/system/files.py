@@ -32,11 +32,16 @@ def is_link(path: Path) -> bool:
     return is_junction or stat.S_ISLNK(status.st_mode)
 
 
+def allow_long_path(path: Path) -> Path:
+    """Return ``path`` in the form in which Windows can name a file called `nul`, or a path of over 260 characters."""
+    if sys.platform == "win32" and not str(path.absolute()).startswith("\\\\"):
+        return Path("\\\\?\\" + os.path.normpath(path.absolute()))
+    return path
+
+
 def remove_tree(path: Path) -> None:
     """Remove a file or a whole folder if it exists, even if parts of it are read-only. No link is followed."""
-    if sys.platform == "win32" and not str(path.absolute()).startswith("\\\\"):
-        # Only with this prefix can Windows name a file called `nul`, or a path of over 260 characters.
-        path = Path("\\\\?\\" + os.path.normpath(path.absolute()))
+    path = allow_long_path(path)
     pending_entries = [path] if os.path.lexists(path) else []
     emptied_folders = []
     while pending_entries:

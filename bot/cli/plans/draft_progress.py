@@ -5,10 +5,15 @@ from collections.abc import Mapping
 
 from bot.cli.client.ledger import open_ledger_view
 from bot.cli.output.formatting import print_safe_text
-from bot.features.drafts.table import OPEN_DRAFTS, Draft
+from bot.errors import Outage
+from bot.features.drafts.table import AGENT_STAGES, OPEN_DRAFTS, Draft, compute_draft_progress
 from bot.features.drafts.texts import describe_activity
 from bot.vocabulary import DraftId, Language
 
+NO_PROGRESS_TIMEOUT_SECONDS = 600
+"""The waiting fails if a draft makes no progress for this long."""
+REPEAT_INTERVAL_SECONDS = 30
+"""How often an agent's stage is printed again. The bot itself ends a draft whose agent is gone."""
 CHECK_INTERVAL_SECONDS = 3
 """The waiting time between two checks of the draft. Each check loads the state."""
 
@@ -22,8 +27,16 @@ class DraftProgress:
         self._started_at = time.monotonic()
         self._seconds_since_check = 0.0
         self._last_draft: Draft | None = None
+        self.has_ended = False
         self.seconds_without_change = 0.0
         """The waiting time since the draft last changed. A model's answer that is still arriving counts as a change."""
+
+    def raise_if_stuck(self) -> None:
+        if self.seconds_without_change >= NO_PROGRESS_TIMEOUT_SECONDS:
+            raise Outage(
+                f"draft {self._draft_id} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes: "
+                f"`ecos why {self._draft_id}` and `ecos jobs` tell more"
+            )
 
     def record_wait(self, seconds: float) -> None:
         """Count ``seconds`` of waiting, and print a progress line if a check is due and the draft has changed."""
@@ -34,7 +47,12 @@ class DraftProgress:
         self._seconds_since_check = 0
         with open_ledger_view(self._environment) as ledger:
             draft = OPEN_DRAFTS.of(ledger.state).get(self._draft_id)
-        if draft is None or draft == self._last_draft:
+        if draft is None:
+            self.has_ended = True
+            return
+        is_by_agent = compute_draft_progress(draft).stage in AGENT_STAGES
+        is_due_again = is_by_agent and self.seconds_without_change >= REPEAT_INTERVAL_SECONDS
+        if draft == self._last_draft and not is_due_again:
             return
         self._last_draft = draft
         self.seconds_without_change = 0

@@ -16,7 +16,14 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.data_folder import is_set_up
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
 from bot.config.folder import make_data_folder
-from bot.config.variables import NOTIFY_VARIABLE, get_data_dir, read_variables_with_defaults
+from bot.config.variables import (
+    NO_AGENT,
+    NOTIFY_VARIABLE,
+    PLANNER_VARIABLE,
+    get_data_dir,
+    read_variables_with_defaults,
+)
+from bot.crews.settings import EXTRACTIVE
 from bot.system.terminal import has_terminal, substitute_program_name
 
 AGENT_VARIABLE = "ECOS_AGENT"
@@ -48,7 +55,8 @@ def prepare_start(
 
         name = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
         if may_ask and is_first_time and not terminal.load_settings().get("ECOS_LLM"):
-            _save_model(terminal, _ask_for_model(terminal.load_settings()))
+            _save_model(terminal, _ask_for_model(terminal.load_settings(), name))
+        _save_planner(terminal, name, may_ask=may_ask)
         _save_and_apply_settings(terminal, {AGENT_VARIABLE: name})
     elif options.yes:
         name = NO_MODEL
@@ -110,8 +118,39 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
         )
 
 
-def _ask_for_model(settings: Mapping[str, str]) -> dict[str, str]:
-    print_safe_text("\nWith a language model, ecos splits plans in prose. Checklists need none.")
+def _save_planner(terminal: Terminal, agent: str, *, may_ask: bool) -> None:
+    if planner := choose_planner_setting(terminal.load_settings(), agent, may_ask=may_ask):
+        print_safe_text(
+            f"{planner} also splits your plans, within its limits. {PLANNER_VARIABLE}=none turns that off."
+        )
+    if planner is not None:
+        _save_and_apply_settings(terminal, {PLANNER_VARIABLE: planner})
+
+
+def choose_planner_setting(settings: Mapping[str, str], agent: str, *, may_ask: bool) -> str | None:
+    """Return the planner to save now that ``agent`` is chosen, an empty text for none, or None for no change.
+
+    Planning costs money, so only a person who picks a new agent turns it on.
+    """
+    earlier_agent = settings.get(AGENT_VARIABLE, "")
+    planner = settings.get(PLANNER_VARIABLE, "")
+    if agent == earlier_agent or planner == NO_AGENT or planner not in ("", earlier_agent):
+        return None
+    has_model = settings.get("ECOS_LLM", "").strip() not in ("", EXTRACTIVE)
+    if may_ask and agent != NO_AGENT and not has_model:
+        return agent
+    return "" if planner else None
+
+
+def _ask_for_model(settings: Mapping[str, str], agent: str) -> dict[str, str]:
+    if agent == NO_AGENT:
+        print_safe_text(
+            "\nWith a language model, ecos splits plans in prose. Checklists need none."
+        )
+    else:
+        print_safe_text(
+            f"\n{agent} can split your plans. Name a language model only if that should do it instead."
+        )
     print_safe_text("It gets the plan, its comments and the code that it asks for.")
     print_safe_text(
         f"Write its address, its name and the variable that holds its key: {EXAMPLE_MODEL_LINE}"
@@ -128,6 +167,8 @@ def _save_model(terminal: Terminal, model: Mapping[str, str]) -> None:
     consent, notice = decide_code_access(model, terminal.load_settings())
     if notice:
         print_safe_text(notice)
+    if model["ECOS_LLM"] != EXTRACTIVE and terminal.load_settings().get(PLANNER_VARIABLE):
+        _save_and_apply_settings(terminal, {PLANNER_VARIABLE: ""})
     _save_and_apply_settings(terminal, {**model, **consent})
 
 

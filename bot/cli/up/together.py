@@ -22,6 +22,7 @@ from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.cli.up.preflight import LazyMachine
+from bot.cli.up.readings import ReadingWorker
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
@@ -38,6 +39,7 @@ from bot.system.terminal import substitute_program_name
 
 _NEEDS_WORKER_NAME = "what needs you"
 _CHORES_WORKER_NAME = "chores"
+_READINGS_WORKER_NAME = "readings"
 _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
@@ -86,6 +88,10 @@ async def _run_until_stopped(
         supervisor.keep_running(
             _CHORES_WORKER_NAME, ChoreWorker(terminal.load_settings(), busy_profiles)
         )
+        board = replica.bot.calls.ports.reading_board
+        supervisor.keep_running(
+            _READINGS_WORKER_NAME, ReadingWorker(terminal.load_settings(), board)
+        )
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
             supervisor.start_essential("runner", _run_agent(terminal, agent, stop, busy_profiles)),
@@ -97,7 +103,9 @@ async def _run_until_stopped(
                 await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _CHORES_WORKER_NAME)
+            await supervisor.stop_parts(
+                _NEEDS_WORKER_NAME, _CHORES_WORKER_NAME, _READINGS_WORKER_NAME
+            )
             await cancel_and_wait(*tasks, repeat_seconds=10)
             await messenger.aclose()
 

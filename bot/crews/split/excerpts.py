@@ -35,7 +35,9 @@ def generate_shorter_briefs(brief: Brief, max_lines: int) -> Iterator[Brief]:
             line_words <= row_words for line_words in line_word_sets for row_words in row_word_sets
         ):
             kept_sections.append(section)
-    text = "".join((opening, *kept_sections)) or brief.text
+        else:  # The other lines keep their numbers, by which passages name them.
+            kept_sections.append("\n" * section.count("\n"))
+    text = "".join((opening, *kept_sections)).rstrip() or brief.text
     while True:
         yield replace(brief, theory=theory, work=work, text=text)
         if len(text) <= MIN_EXCERPT_LENGTH and not work:

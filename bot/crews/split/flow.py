@@ -7,11 +7,9 @@ call, and can be held to a JSON schema, which would forbid calling tools.
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from pathlib import Path
 from threading import Lock
-from typing import Any, TypeVar, get_type_hints
+from typing import Any, TypeVar
 
-import yaml
 from crewai import Agent, Task
 from crewai.flow import Flow, listen, or_, router, start
 from crewai.tasks import TaskOutput
@@ -28,16 +26,23 @@ from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
 from bot.crews.proposal import (
     CODE_LOOKUPS,
     MAX_PROPOSED_ISSUES,
-    MAX_PROPOSED_TITLE_LENGTH,
-    MAX_QUOTE_LENGTH,
     FileQuestion,
     LookupKind,
     LookupQuestion,
     Proposal,
     Revision,
-    apply_revision,
 )
 from bot.crews.split.excerpts import generate_shorter_briefs
+from bot.crews.split.planner_task import (
+    PROMPTS,
+    describe_plan,
+    get_answer_fields,
+    list_answer_fields,
+    number_lines,
+    parse_planner_answer,
+    render_instructions,
+    wrap_in_data_block,
+)
 from bot.crews.split.step_order import (
     Review,
     SplitRole,
@@ -57,7 +62,7 @@ TOOL_RESERVE_TOKENS = 2_000
 TOKENS_PER_ISSUE = 330
 """The estimated size of one proposed issue. The planner is asked for no more issues than fit into one answer."""
 
-_PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
+_RESEARCH = f"{PROMPTS['research']} {PROMPTS['tool_use'].format(rounds=MAX_TOOL_ROUNDS)}"
 _TOOL_ARGUMENTS = {
     LookupKind.REPOSITORIES: {},
     LookupKind.README: {"repository": "Its name."},
@@ -149,8 +154,11 @@ class _SplitRun:
         """Have the planner make its first proposal, or revise the last one after a review, and record the step."""
         if self.done:
             review = parse_dataclass(Review, self.done[-1].answer)
-            task_data = {"proposal": self._get_last_proposal_fields(), "review": review}
-            proposal = self._propose_without_tools(_PROMPTS["revision"], task_data)
+            task_data = {
+                "proposal": get_answer_fields(self._find_last_proposal()),
+                "review": review,
+            }
+            proposal = self._propose_without_tools(PROMPTS["revision"], task_data)
         else:
             proposal = self._propose_with_tools()
         lines_read = None if self.shown == self.brief else len(self.shown.theory)
@@ -172,7 +180,7 @@ class _SplitRun:
 
     def run_critic(self) -> None:
         """Have the critic review the last proposal, and record the step."""
-        task_data = {"proposal": self._get_last_proposal_fields()}
+        task_data = {"proposal": get_answer_fields(self._find_last_proposal())}
         review = self._ask_for_valid_answer(
             SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data
         )
@@ -191,7 +199,7 @@ class _SplitRun:
             else:
                 answer = _NO_ROOM_ANSWER
             self.exchanges += (call, answer)
-        return _wrap_in_data_block(answer)
+        return wrap_in_data_block(answer)
 
     def _has_room(self, *additions: str) -> bool:
         """Return whether the planner's conversation may go on with ``additions`` in it.
@@ -200,7 +208,7 @@ class _SplitRun:
         revision without lookups.
         """
         prompt = self._render_task_description(
-            SplitRole.PLANNER, _PROMPTS["research"], {}, [*self.exchanges, *additions]
+            SplitRole.PLANNER, _RESEARCH, {}, [*self.exchanges, *additions]
         )
         bare_prompt = self._render_task_description(SplitRole.PLANNER, "", {}, ())
         prompts = (prompt, prompt, bare_prompt, bare_prompt)
@@ -249,11 +257,6 @@ class _SplitRun:
         wish = self.brief.wish
         return find_last_proposal(self.done) or (wish.earlier if wish else None)
 
-    def _get_last_proposal_fields(self) -> dict[str, object]:
-        """Return the fields of the last proposal that the planner wrote, without those that ecos sets."""
-        proposal = self._find_last_proposal()
-        return {name: getattr(proposal, name) for name in _list_answer_fields(Proposal)}
-
     def _choose_answer_type(self, role: SplitRole) -> type:
         """Return the type of answer that ``role`` is asked for now."""
         if role is SplitRole.CRITIC:
@@ -261,20 +264,7 @@ class _SplitRun:
         return Revision if self._find_last_proposal() else Proposal
 
     def _parse_planner_answer(self, text: str) -> Proposal:
-        """Return the proposal that results from the planner's answer. Raises MalformedJson.
-
-        A whole proposal is accepted in place of a revision too.
-        """
-        last_proposal = self._find_last_proposal()
-        if last_proposal is None:
-            return parse_model_answer(Proposal, text)
-        try:
-            return apply_revision(last_proposal, parse_model_answer(Revision, text))
-        except MalformedJson as error:
-            try:
-                return parse_model_answer(Proposal, text)
-            except MalformedJson:
-                raise error from None
+        return parse_planner_answer(text, self._find_last_proposal())
 
     def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> Proposal:
         return self._ask_for_valid_answer(
@@ -290,7 +280,7 @@ class _SplitRun:
             name for name in _TOOL_ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS
         )
         tools = [_build_lookup_tool(lookup, self.answer_tool_call) for lookup in offered]
-        instruction = _PROMPTS["research"].format(rounds=MAX_TOOL_ROUNDS)
+        instruction = _RESEARCH
         tried_excerpt = self.shown
         try:
             text = self._run_agent(
@@ -311,7 +301,7 @@ class _SplitRun:
             return self._parse_planner_answer(text)
         except MalformedJson as error:
             task_data = {"answer": text, "error": str(error)}
-        return self._propose_without_tools(_PROMPTS["repair"], task_data)
+        return self._propose_without_tools(PROMPTS["repair"], task_data)
 
     def _ask_for_valid_answer(
         self,
@@ -331,7 +321,7 @@ class _SplitRun:
         description = self._render_task_with_lookups(role, instruction, task_data)
         kind = self._choose_answer_type(role)
         hints: dict[str, Any] = {
-            name: (hint, ...) for name, hint in _list_answer_fields(kind).items()
+            name: (hint, ...) for name, hint in list_answer_fields(kind).items()
         }
         # CrewAI's output_pydantic is not used, since with it one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
@@ -345,7 +335,7 @@ class _SplitRun:
     ) -> str:
         llm = build_metered_llm(self.client)
         agent = Agent(
-            **_PROMPTS["agents"][role],
+            **PROMPTS["agents"][role],
             llm=llm.set_stop_condition(self._must_stop_tool_calls) if tools else llm,
             tools=[*tools],
             max_iter=MAX_TOOL_ROUNDS if tools else 2,
@@ -356,7 +346,7 @@ class _SplitRun:
         )
         task = Task(
             description=description,
-            expected_output=_PROMPTS["answers"][self._choose_answer_type(role).__name__],
+            expected_output=PROMPTS["answers"][self._choose_answer_type(role).__name__],
             agent=agent,
             guardrail_max_retries=MAX_ANSWER_RETRIES,
             **options,
@@ -371,30 +361,21 @@ class _SplitRun:
         lookup_results: Sequence[str],
     ) -> str:
         brief = self.shown
-        data = {
-            "plan": {"item": brief.ref, "title": brief.title, "text": brief.text},
-            "open_lines": {line.id: line.words for line in brief.theory},
-            "linked": [
-                {"item": work_fact.ref, "title": work_fact.title or None, "state": work_fact.state}
-                for work_fact in brief.work
-            ],
-        }
+        data = describe_plan(brief, number_lines(brief.text))
         max_issues = self._compute_max_issues() if brief == self.brief else len(brief.theory)
-        task = _PROMPTS[role]["description"].format(
-            issues=max_issues, title=MAX_PROPOSED_TITLE_LENGTH, reason=MAX_QUOTE_LENGTH
-        )
-        blocks = [task, _wrap_in_data_block(dump_prompt_json(data))]
+        task = render_instructions(role, max_issues)
+        blocks = [task, wrap_in_data_block(dump_prompt_json(data))]
         if self.comments:
-            blocks += ["The maintainers' comments:", _wrap_in_data_block(self.comments)]
+            blocks += ["The maintainers' comments:", wrap_in_data_block(self.comments)]
         blocks += self._describe_wish(role)
         if lookup_results:
             blocks += [
                 "What the planner looked up:",
-                _wrap_in_data_block("\n".join(lookup_results)),
+                wrap_in_data_block("\n".join(lookup_results)),
             ]
         blocks += [
             instruction,
-            _wrap_in_data_block(dump_prompt_json(task_data)) if task_data else "",
+            wrap_in_data_block(dump_prompt_json(task_data)) if task_data else "",
         ]
         return "\n\n".join(filter(None, blocks))
 
@@ -408,8 +389,8 @@ class _SplitRun:
             return []
         data: dict[str, object] = {"wish": wish.words, "unticked": wish.unticked}
         if wish.earlier and not self.done:
-            data["proposal"] = self._get_last_proposal_fields()
-        return [_PROMPTS[role]["wish"], _wrap_in_data_block(dump_prompt_json(data))]
+            data["proposal"] = get_answer_fields(self._find_last_proposal())
+        return [PROMPTS[role]["wish"], wrap_in_data_block(dump_prompt_json(data))]
 
     def _record_step(self, role: SplitRole, answer: object) -> None:
         self.done.append(
@@ -442,15 +423,6 @@ def _build_lookup_tool(lookup: LookupKind, look_up: Callable[[LookupQuestion], s
         for name, text in _TOOL_ARGUMENTS[lookup].items()
     }
     schema = create_model(lookup.value, **fields)
-    tool = _Tool(name=lookup.value, description=_PROMPTS["tools"][lookup], args_schema=schema)
+    tool = _Tool(name=lookup.value, description=PROMPTS["tools"][lookup], args_schema=schema)
     tool._look_up = look_up  # noqa: SLF001 pydantic's constructor takes no private attributes
     return tool
-
-
-def _list_answer_fields(kind: type) -> dict[str, Any]:
-    """Return the fields of the answer type ``kind`` that a model fills in, with their types."""
-    return {name: hint for name, hint in get_type_hints(kind).items() if name != "lines_read"}
-
-
-def _wrap_in_data_block(text: str) -> str:
-    return f"{DATA_BLOCK_START}\n{text}\n{DATA_BLOCK_END}"

@@ -31,11 +31,31 @@ tools:
 
 research: >-
   Look before you propose. Plans are often out of date, and an issue for work that exists is the worst mistake.
-  First list the repositories, and search the items for the same work. If you have tools for files, then take each
+  If you have tools for files, take each
   thing that the plan asks for: search the code for it under several names (the plan's, and those that this code would
   use), and read the file where it would be, and its tests. A missing path proves nothing, since the work may be
   elsewhere; nor does a name that you found, since it may be a stub. Note how this repository is laid out and tested.
-  You have at most {rounds} rounds, so call many tools in each.
+
+tool_use: >-
+  First list the repositories, and search the items for the same work. You have at most {rounds} rounds, so call many
+  tools in each.
+
+# What a coding agent gets in place of the crew's tools and its critic.
+coding_agent:
+  opening: |-
+    # Your task: propose the issues for a plan
+
+    Do not carry out the plan. Read it and the code, and write one file, `{answer}`, in the current folder. Nothing else
+    that you change is kept, and nobody can answer you while you work. Install nothing, and read nothing outside this folder.
+
+    Each repository under "checkouts" in the data has a folder here, with the files of its default branch. In your answer,
+    a path begins inside that folder. `{inputs}/` has the plan, and any documents that lay beside its file, such as a
+    specification: read those that are about this plan. The agents that do the issues may not have them. The data also has
+    the repositories in which issues can be filed, and existing items that may be the same work.
+  closing: >-
+    Before you answer, check each issue against the code once more. If it exists already, or cannot pass the tests by itself,
+    drop it or merge it with another. Then write your answer into the file `{answer}` in the current folder, in UTF-8, and exit.
+    Its form:
 
 revision: >-
   Your last proposal follows, with the problems that were found in it. Solve them. If a problem rests on a mistake
@@ -49,6 +69,7 @@ planner:
     perhaps its maintainers' comments. Propose the issues that are still missing to finish the plan, at most {issues}.
     A maintainer will read them, and a coding agent will do each without being able to ask. Propose only what that
     maintainer would file as it is. No issue at all is a good answer if nothing is missing.
+    Cover the plan to its end: if it is long, make larger issues. If it is one sentence, work out from the code what it takes.
 
     What counts:
     - The comments are newer than the plan. What they reject, narrow, replace or put off overrules it, and a later
@@ -81,7 +102,7 @@ planner:
     - key: N1, N2 and so on.
     - repository: where its code or text belongs.
     - title: what to do, in at most {title} characters.
-    - body: Markdown in the plan's language, about 100 words, to be understood without the plan. Say what the code does
+    - body: Markdown in the plan's language, about 100 words (at most {body} characters), to be understood without the plan. Say what the code does
       today and where, if you saw it; then what must change, with the names, values and decisions that the plan and the
       comments give; then a list of acceptance criteria that a test or a reviewer can check. Put paths in backticks,
       from the repository's root, and those of another repository as `repository:path`. Use only paths that you saw; write
@@ -91,6 +112,8 @@ planner:
     - needs: the keys, and the existing open items, without which it cannot be built or pass its tests. Never the plan.
     - quote: one phrase, copied exactly from the plan or a comment, that asks for this work.
     - lines: the open lines that it covers; empty if only prose asks for it.
+    - passages: the parts of the plan's text that describe this work, with their steps and code, by the numbers before
+      the lines. They are copied below the body, so do not repeat their details, and leave out what is done or overruled.
     - is_manual: true for a person's step, otherwise false.
 
     If open issues of the plan exist already, list in dependencies what they must wait for among each other and do not
@@ -128,7 +151,7 @@ critic:
 answers:
   Proposal: >-
     JSON and nothing else: {"issues":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
-    "quote":"…","lines":["T0"],"is_manual":false}],
+    "quote":"…","lines":["T0"],"passages":[{"first":1,"last":9}],"is_manual":false}],
     "left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}],
     "dependencies":[{"item":"repository#0","needs":["repository#0"],"why":"…"}]}
   Revision: >-
@@ -137,7 +160,7 @@ answers:
     entries. The lines of a removed issue need another issue or an entry. dependencies: an entry replaces those of its
     item; with empty needs it removes them.
     JSON and nothing else: {"changed":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
-    "quote":"…","lines":["T0"],"is_manual":false}],"removed":["N0"],
+    "quote":"…","lines":["T0"],"passages":[{"first":1,"last":9}],"is_manual":false}],"removed":["N0"],
     "left_out":[{"line":"T0","why":"…","verdict":"other","files":[]}],"dependencies":[]}
   Review: >-
     JSON and nothing else: {"problems":[{"key":"N0","text":"…"}]}

@@ -91,6 +91,13 @@ class DraftStage(StrEnum):
     MATCHING = "matching"
     PLANNING = "planning"
     REVIEWING = "reviewing"
+    AGENT_WAITING = "agent-waiting"
+    AGENT_READING = "agent-reading"
+    AGENT_CORRECTING = "agent-correcting"
+
+
+AGENT_STAGES = (DraftStage.AGENT_WAITING, DraftStage.AGENT_READING, DraftStage.AGENT_CORRECTING)
+"""The stages of a draft that a profile's agent writes. Each begins with a step of its name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +113,9 @@ class DraftProgress:
 
 def compute_draft_progress(draft: Draft) -> DraftProgress:
     proposals = sum(name.partition("-")[0] == SplitRole.PLANNER for name, _ in draft.steps)
-    if proposals:
+    if agent_stages := [name for name, _ in draft.steps if name in AGENT_STAGES]:
+        stage = DraftStage(agent_stages[-1])
+    elif proposals:
         stage = DraftStage.REVIEWING
     elif not draft.spent.calls:
         stage = DraftStage.STARTING

@@ -19,6 +19,7 @@ from bot.features.drafts.messages import (
 from bot.features.drafts.research import bibliography
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import (
+    AGENT_STAGES,
     LINK_THEORY_SECTIONS,
     OPEN_DRAFTS,
     SECTION_TABLES,
@@ -159,6 +160,8 @@ def describe_activity(draft: Draft, language: Language) -> Markdown:
     progress = compute_draft_progress(draft)
     if progress.stage is DraftStage.STARTING:
         return Markdown("")
+    if progress.stage in AGENT_STAGES:
+        return TEXTS[language].agent_activity(stage=progress.stage.value)
     return TEXTS[language].activity(
         stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals
     )

@@ -15,6 +15,11 @@ class ListChores(Arguments, frozen=True):
     profile: ProfileName = ""
 
 
+class WaitingReading(Struct, frozen=True):
+    name: str
+    profile: str
+
+
 class Chores(Struct, frozen=True, kw_only=True):
     """The waiting chores. Each kind has a field, so that a runner ignores the kinds that it does not know."""
 
@@ -23,6 +28,8 @@ class Chores(Struct, frozen=True, kw_only=True):
     merge_tests: tuple[MergeTestJob, ...] = ()
     offering_runners: tuple[str, ...] = ()
     """The runners that offer to test merges, as ``profile/name``. Only the list for all profiles has them."""
+    readings: tuple[WaitingReading, ...] = ()
+    """The readings that wait for an agent. Only the operator's runners are told of them."""
 
     def list_all(self) -> list[Chore]:
         """List the chores in the order in which a runner tries them."""

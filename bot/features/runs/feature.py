@@ -14,6 +14,8 @@ from bot.features.runs import (
     texts,
 )
 from bot.features.runs.push_watcher import PushWatcher
+from bot.features.runs.readings import facts as reading_facts
+from bot.features.runs.readings.watcher import LostReadingWatcher
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
@@ -33,6 +35,7 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.FOLDS,
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
+        reading_facts.FOLD,
         requests.FOLD,
     ),
     tables=(
@@ -56,6 +59,7 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
+        *reading_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,
@@ -64,6 +68,7 @@ AGENT_RUNS_FEATURE = Feature(
         merge_test_facts.decide_merge_test,
         pin_facts.decide_test_report,
         push_rules.decide_push,
+        reading_facts.decide_reading,
     ),
     decision_inputs=(
         rules.NEEDS,
@@ -71,6 +76,7 @@ AGENT_RUNS_FEATURE = Feature(
         merge_test_facts.NEEDS,
         pin_facts.NEEDS,
         push_rules.NEEDS,
+        reading_facts.NEEDS,
     ),
-    workers=(LostAttemptWatcher, PushWatcher),
+    workers=(LostAttemptWatcher, LostReadingWatcher, PushWatcher),
 )

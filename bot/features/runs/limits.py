@@ -19,6 +19,7 @@ from bot.state.feature_tables.attempts import (
     ProfilePause,
     Run,
     RunnerBackoff,
+    Usage,
     get_profile_account,
     get_usage_today,
 )
@@ -67,24 +68,30 @@ class ProfileBudget:
             return TurnCause.BACKOFF
         return self._find_reached_daily_limit()
 
+    def find_reading_obstacle(self) -> TurnCause | None:
+        """Return why no reading may start, or None. It needs no free slot, since a person waits for it."""
+        if self.pause and self.pause.only is None:
+            return TurnCause.PAUSED
+        return self._find_reached_daily_limit()
+
     @property
     def exhausted_daily_limit(self) -> TurnCause | None:
         """The daily limit that keeps the profile idle until tomorrow, or None.
 
         It is None while an attempt is running, since that attempt may leave some of its allowance unused.
         """
-        return None if self.account.running else self._find_reached_daily_limit()
+        return None if self.account.is_busy else self._find_reached_daily_limit()
 
     @property
     def has_attempts_left_today(self) -> bool:
         attempts = get_usage_today(self.account, self.now).attempts + len(self.account.running)
-        return not self._is_limit_reached("daily_attempts", attempts)
+        return not self._is_limit_reached("daily_attempts", attempts + bool(self.account.reading))
 
     def _find_reached_daily_limit(self) -> TurnCause | None:
         if not self.has_attempts_left_today:
             return TurnCause.DAILY_ATTEMPTS
         divisor = (
-            MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.account.running else MIN_ALLOWANCE_DIVISOR
+            MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.account.is_busy else MIN_ALLOWANCE_DIVISOR
         )
         for limit_name in ("minutes", "dollars"):
             if (remaining := self._compute_remaining_today(limit_name, None)) is not None:
@@ -225,6 +232,8 @@ class ProfileBudget:
         if (daily_limit := self.limits.get(f"daily_{limit_name}")) is None:
             return None
         today = get_usage_today(self.account, self.now)
+        if reading := self.account.reading:
+            today += Usage(time=reading.most_time, cost=reading.most_cost or reading.cost or 0)
         other_bookings = [booking for booking in self.account.running if booking != own_booking]
         if limit_name == "minutes":
             return (

@@ -4,7 +4,12 @@ from typing import TYPE_CHECKING
 
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
-from bot.features.runs import chore_arguments, merge_test_arguments, pin_arguments
+from bot.features.runs import (
+    chore_arguments,
+    merge_test_arguments,
+    pin_arguments,
+    reading_arguments,
+)
 from bot.features.runs import drop_arguments as drops
 
 if TYPE_CHECKING:
@@ -178,4 +183,17 @@ REPORT_REVERT = Operation(
     handler=lambda bot: _get_run_service(bot).record_revert,
     effect=IDEMPOTENT,
     right=RUNNER,
+)
+TAKE_READING = Operation(
+    name="runs.take_reading",
+    params=reading_arguments.TakeReading,
+    result=reading_arguments.TakeResult,
+    handler=lambda bot: _get_run_service(bot).readings.take_reading,
+)
+REPORT_READING = Operation(
+    name="runs.report_reading",
+    params=reading_arguments.ReportReading,
+    result=reading_arguments.ReportResult,
+    handler=lambda bot: _get_run_service(bot).readings.record_report,
+    effect=IDEMPOTENT,
 )

@@ -6,7 +6,7 @@ answers.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -56,13 +56,24 @@ from bot.text.plain import to_plain_line, truncate_line
 from bot.text.relations import build_grammar_settings
 from bot.text.templates import Markdown
 from bot.text.tfidf import MAX_BODY_CHARS, TfidfIndex, count_terms
-from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
+from bot.vocabulary import (
+    FactId,
+    InstallationId,
+    Instant,
+    IssueId,
+    ItemState,
+    Permission,
+    RepoId,
+    TextId,
+)
 from bot.work.listing import build_plan_entry_listing
 from bot.work.plan import is_pull_request
 
 MAX_LOOKUPS = 60
 """The maximum number of lookups that the crew's tools may make in one split."""
 MAX_SEARCH_RESULTS = 8
+MAX_OPEN_ITEMS = 40
+"""The maximum number of open items in an agent's prompt, besides those that resemble the plan."""
 MAX_LISTED_REPOSITORIES = 200
 MAX_LISTED_NAMES = 20
 """The maximum number of linked items of one kind in an answer, and of repositories in a piece of advice."""
@@ -159,7 +170,15 @@ def map_open_lines_to_starts(brief: Brief, audience: Audience) -> dict[FactId, i
 class SplitLookups(TextTrustChecker):
     """Builds the brief, answers the crew's tools and verifies its proposal, for one split of a plan."""
 
-    def __init__(self, plan: IssueId, context: WorkerContext, around: GatherDependencies) -> None:
+    def __init__(
+        self,
+        plan: IssueId,
+        context: WorkerContext,
+        around: GatherDependencies,
+        *,
+        for_agent: bool = False,
+    ) -> None:
+        self._reads_code = for_agent or context.limits.model_reads_code
         self._plan = plan
         self._context = context
         self._around = around
@@ -171,7 +190,7 @@ class SplitLookups(TextTrustChecker):
         self._descriptions: dict[RepoId, str] = {}
         self._repos_without_issues: set[RepoId] = set()
         self._knows_all_files_read = True
-        self._code_tools = CodeTools(plan, context, self._build_audience)
+        self.code_tools = CodeTools(plan, context, self._build_audience)
         self._discussion: PlanComments | None = None
         self._shown_item_ids: set[IssueId] = set()
 
@@ -179,9 +198,9 @@ class SplitLookups(TextTrustChecker):
     def shown_items(self) -> set[IssueId]:
         """The items whose words the crew has got. An item with number 0 stands for the files of its repository."""
         repos = {
-            *self._code_tools.seen_texts,
-            *self._code_tools.unshared_repos,
-            *self._code_tools.unavailable_repos,
+            *self.code_tools.seen_texts,
+            *self.code_tools.unshared_repos,
+            *self.code_tools.unavailable_repos,
         }
         return self._shown_item_ids | {IssueId(repo, 0) for repo in repos}
 
@@ -194,7 +213,7 @@ class SplitLookups(TextTrustChecker):
 
     def serialize_file_readings(self) -> str:
         """Return as JSON which files the crew has read, for :meth:`restore_file_readings`."""
-        return dump_prompt_json(FileLookupRecords(tuple(self._code_tools.readings)))
+        return dump_prompt_json(FileLookupRecords(tuple(self.code_tools.readings)))
 
     async def restore_file_readings(self, logged_readings: str | None) -> None:
         """Read again the files that the crew read before a restart. ``logged_readings`` is None if the log
@@ -205,7 +224,7 @@ class SplitLookups(TextTrustChecker):
         except MalformedJson:
             self._knows_all_files_read = False
         else:
-            self._knows_all_files_read = await self._code_tools.replay_readings(readings)
+            self._knows_all_files_read = await self.code_tools.replay_readings(readings)
 
     async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
         """Return the permission of ``user`` in ``repo``, and retry with backoff until GitHub answers.
@@ -256,12 +275,16 @@ class SplitLookups(TextTrustChecker):
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
         _, body = await self.attribute_title_and_body(self._plan)
+        # The text must be the version whose author was checked.
+        is_unchanged = self.state.items.get(self._plan, snapshot).body == snapshot.body
+        if not is_unchanged:
+            return await self.build_brief(purpose)
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
         work = tuple(
             [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
         )
         omitted = len(lines) - len(theory)
-        base_brief = replace(base_brief, reads_code=self._context.limits.model_reads_code)
+        base_brief = replace(base_brief, reads_code=self._reads_code)
         return replace(base_brief, theory=theory, work=work, omitted=omitted, text=text)
 
     async def answer_question(self, brief: Brief, question: LookupQuestion) -> str:
@@ -272,13 +295,13 @@ class SplitLookups(TextTrustChecker):
     async def verify_model_proposal(self, proposal: Proposal, brief: Brief) -> VerifiedProposal:
         """Verify a model's proposal. That runs in a thread, since the proposal is compared with thousands of titles."""
         await self._fetch_repository_details()
-        marked_proposal = (await self._check_paths(proposal)).proposal
+        marked_proposal = await self.mend_paths(proposal)
         discussion = await self._fetch_comments(MAX_DISCUSSION_CHARS)
         texts = (brief.text, *(comment.text for comment in discussion.comments))
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
         findings = verify.LookupFindings(
             repos_without_issues=frozenset(self._repos_without_issues),
-            quotes_private_code=self._code_tools.make_leak_check(
+            quotes_private_code=self.code_tools.make_leak_check(
                 brief, is_record_complete=self._knows_all_files_read
             ),
         )
@@ -291,16 +314,44 @@ class SplitLookups(TextTrustChecker):
         """Return the proposal's paragraphs on the code and comments that the planner could not see."""
         audience = self._build_audience()
         texts = TEXTS[audience.language]
-        if not (brief.reads_code and self._context.limits.model_reads_code):
+        if not (brief.reads_code and self._reads_code):
             return [texts.saw_no_code()]
         paragraphs = []
         if self._discussion and not self._discussion.is_whole:
             paragraphs.append(texts.saw_not_all_comments())
-        if names := _render_repository_names(self._code_tools.unshared_repos, audience):
+        if names := _render_repository_names(self.code_tools.unshared_repos, audience):
             paragraphs.append(texts.saw_no_unshared_code(names=names))
-        if names := _render_repository_names(self._code_tools.unavailable_repos, audience):
+        if names := _render_repository_names(self.code_tools.unavailable_repos, audience):
             paragraphs.append(texts.saw_no_unavailable_code(names=names))
         return paragraphs
+
+    async def describe_surroundings(
+        self, brief: Brief, repos: Collection[RepoId]
+    ) -> dict[str, object]:
+        """Return what an agent gets in place of tools: repositories, comments, and items that may be the same work.
+
+        Those are the items that resemble the plan, and the newest open ones of ``repos``.
+        """
+        similar = (await self._rank_items(f"{brief.title}\n{brief.text}"))[:MAX_LISTED_NAMES]
+        items = self.state.items
+        open_items = [
+            item
+            for item in items
+            if item.repo in repos and item != self._plan and items[item].state is ItemState.OPEN
+        ]
+        open_items.sort(key=lambda item: -items[item].updated_at)
+        return {
+            **await self._describe_destinations(""),
+            "existing_items": await self._summarize_items(
+                dict.fromkeys((*similar, *open_items[:MAX_OPEN_ITEMS])),
+                MAX_LISTED_NAMES + MAX_OPEN_ITEMS,
+            ),
+            "maintainers_comments": (await self._fetch_comments(MAX_DISCUSSION_CHARS)).comments,
+        }
+
+    async def mend_paths(self, proposal: Proposal) -> Proposal:
+        """Return ``proposal`` with its paths as they are verified and shown."""
+        return (await self._check_paths(proposal)).proposal
 
     async def _check_paths(self, proposal: Proposal) -> paths.CheckedPaths:
         """Fetch the file lists of the repositories in which ``proposal`` names paths, and check the paths
@@ -321,7 +372,7 @@ class SplitLookups(TextTrustChecker):
     async def _list_files(self, repo: RepoId) -> FileTree | None:
         """Return the files of ``repo``, or None if the plan's readers may not see them or GitHub fails."""
         try:
-            checkout = await self._code_tools.check_out(repo)
+            checkout = await self.code_tools.check_out(repo)
         except Outage:
             return None
         return checkout.whole_tree if checkout else None
@@ -338,9 +389,8 @@ class SplitLookups(TextTrustChecker):
         }
         try:
             if question.lookup is LookupKind.CHECK:
-                return await self._list_proposal_problems(
-                    parse_dataclass(Proposal, question.argument), brief
-                )
+                proposal = parse_dataclass(Proposal, question.argument)
+                return {"problems": await self.list_proposal_problems(proposal, brief)}
             if question.lookup is LookupKind.COMMENTS:
                 return await self._fetch_comments(int(question.argument))
             self._lookup_count += 1
@@ -355,36 +405,43 @@ class SplitLookups(TextTrustChecker):
             self._context.warn(f"split: {question.lookup} failed with {type(error).__name__}")
             return {"error": "This lookup failed. Go on without it."}
 
-    async def _list_proposal_problems(self, proposal: Proposal, brief: Brief) -> object:
-        """Answer the crew's check of its proposal with advice on each problem of its issues, dependencies and paths."""
+    async def list_proposal_problems(self, proposal: Proposal, brief: Brief) -> list[object]:
+        """Return advice for the planner on each problem of its proposal's issues, dependencies and paths."""
         verified = await self.verify_model_proposal(proposal, brief)
         problems: list[object] = [*map(self._advise_on_problem, verified.problems)]
         problems += advise_on_dependencies(
             verified.dependencies, self._plan, self._build_audience()
         )
-        if self._context.limits.model_reads_code:  # The remarks reveal which files exist.
+        if self._reads_code:  # The remarks reveal which files exist.
             remarks = (await self._check_paths(proposal)).remarks
             problems += (remark for remark in remarks if remark not in self._remarks_already_made)
             # Each remark is made only once: ecos mends what remains, and the critic gets its turn.
             self._remarks_already_made.update(remarks)
-        return {"problems": problems[: 4 * MAX_PROPOSED_ISSUES]}
+        return problems[: 4 * MAX_PROPOSED_ISSUES]
 
     async def _search_items(self, words: str) -> object:
         """Answer the search tool with the readable items that best match ``words``."""
+        matches = (await self._rank_items(words))[: 3 * MAX_SEARCH_RESULTS]
+        return {"words": words, "items": await self._summarize_items(matches, MAX_SEARCH_RESULTS)}
+
+    async def _rank_items(self, words: str) -> list[IssueId]:
         if self._search_index is None:
             self._search_index = await self._context.run_in_thread(
                 partial(_build_search_index, self._build_audience())
             )
-        matches = [
+        return [
             match
             for match, _ in self._search_index.search(count_terms(words))
             if match != self._plan
         ]
+
+    async def _summarize_items(self, items: Iterable[IssueId], max_rows: int) -> list[object]:
+        """Describe the first of ``items`` that a planner may read, each with the start of its body."""
         rows: list[object] = []
-        for item in matches[: 3 * MAX_SEARCH_RESULTS]:
-            if len(rows) < MAX_SEARCH_RESULTS and (row := await self._describe_item(item)):
+        for item in items:
+            if len(rows) < max_rows and (row := await self._describe_item(item)):
                 rows.append({**row, "body": to_plain_line(row["body"], MAX_BODY_CHARS)})
-        return {"words": words, "items": rows}
+        return rows
 
     async def _look_up_item(self, name: str) -> object:
         """Answer the item tool with the item called ``name``, and the names of its blockers, parents and work."""
@@ -434,7 +491,7 @@ class SplitLookups(TextTrustChecker):
             body=to_plain_line(body, MAX_FACT_TEXT_LENGTH),
         )
 
-    async def _describe_destinations(self, _: str) -> object:
+    async def _describe_destinations(self, _: str) -> dict[str, object]:
         """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
         await self._fetch_repository_details()
         audience = self._build_audience()
@@ -473,16 +530,14 @@ class SplitLookups(TextTrustChecker):
             call = reader.build_next_page_call(call, outcome)
 
     async def _read_readme(self, name: str) -> object:
-        return await self._code_tools.answer_tool_call(
-            LookupKind.README, FileQuestion(name, "", "")
-        )
+        return await self.code_tools.answer_tool_call(LookupKind.README, FileQuestion(name, "", ""))
 
     async def _read_code(self, lookup: LookupKind, arguments: str) -> object:
         """Answer a tool that reads a repository's files, if the model is allowed to read code."""
-        if not self._context.limits.model_reads_code:
+        if not self._reads_code:
             return {"error": "You may not read files. Go on without them."}
         question = parse_dataclass(FileQuestion, arguments)
-        return await self._code_tools.answer_tool_call(
+        return await self.code_tools.answer_tool_call(
             lookup, replace(question, words=question.words[:MAX_FACT_TEXT_LENGTH])
         )
 
@@ -490,7 +545,7 @@ class SplitLookups(TextTrustChecker):
         """Fetch the comments under the plan once and cache them. There are none unless the model is allowed
         to read code.
         """
-        if self._discussion is None and self._context.limits.model_reads_code:
+        if self._discussion is None and self._reads_code:
             self._discussion = await fetch_discussion(self._plan, room, self, self._context.send)
         return self._discussion or PlanComments()
 

@@ -1,4 +1,4 @@
-"""Runs the crew of a split, from the request to the proposal."""
+"""Runs the crew or the agent of a split, from the request to the proposal."""
 
 from dataclasses import replace
 from functools import partial
@@ -12,6 +12,7 @@ from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import writer
+from bot.features.split.by_agent.planning import AgentPlanning
 from bot.features.split.dependencies.section import (
     add_dependency_section,
     describe_refused_dependencies,
@@ -21,8 +22,10 @@ from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
 from bot.features.split.manual_steps import add_manual_steps
 from bot.features.split.outdated.section import add_outdated_section
+from bot.features.split.planner_choice import choose_planning_profile
 from bot.features.split.wish import read_wish
 from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.part_titles import log_part_matches
@@ -77,6 +80,27 @@ class SplitRunner(DraftRunner):
                 name, draft.item, LOOKUPS_STEP, lookups.serialize_file_readings(), stands=()
             )
 
+    async def _run_agent(self, draft_id: DraftId, profile: str) -> Finished:
+        """Have the agent of ``profile`` plan in place of the crew."""
+        draft, brief = self._require_draft_and_brief(draft_id)
+
+        async def log_step(step: str, words: str) -> None:
+            current, _ = self._require_draft_and_brief(draft_id)
+            if step not in dict(current.steps):
+                await self._log_own_step(draft_id, draft.item, str(step), words, stands=())
+
+        planning = AgentPlanning(
+            draft=draft_id,
+            profile=profile,
+            brief=brief,
+            lookups=self._lookups[draft_id],
+            context=self._context,
+            log_step=log_step,
+        )
+        return await planning.make_proposal(
+            is_from_terminal=bool(draft.agent) and draft.by.by == OPERATOR
+        )
+
     async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
         """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text.
 
@@ -84,8 +108,11 @@ class SplitRunner(DraftRunner):
         """
         context = self._context
         item = draft.item
-        lookups = self._lookups[draft_id] = SplitLookups(item, context, self._gather_dependencies)
-        if len(draft.steps) > 1:
+        profile = choose_planning_profile(context.planning_profile, draft.agent)
+        lookups = self._lookups[draft_id] = SplitLookups(
+            item, context, self._gather_dependencies, for_agent=bool(profile)
+        )
+        if len(draft.steps) > 1 and not profile:  # An agent begins anew after a restart.
             await lookups.restore_file_readings(
                 lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP))
             )
@@ -107,7 +134,9 @@ class SplitRunner(DraftRunner):
         draft, brief = self._require_draft_and_brief(draft_id)
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
-        if brief.text:
+        if brief.text and profile:
+            finished = await self._run_agent(draft_id, profile)
+        elif brief.text:
             finished = await self._run_crew(draft_id, partial(lookups.answer_question, brief))
         if finished.proposal is not None:
             proposal = add_manual_steps(finished.proposal, brief, self._build_audience(item))

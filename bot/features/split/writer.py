@@ -81,7 +81,7 @@ def render_proposal(
     say = TEXTS[audience.language]
     if verified is not None:
         lines_read = finished.proposal.lines_read if finished.proposal else None
-        remarks = [say.by_model(model=finished.model)]
+        remarks = [say.by_model(model=finished.model, agent=finished.agent)]
         remarks += [say.in_part(count=lines_read)] if lines_read else []
         remarks += gaps
         remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
@@ -99,6 +99,8 @@ def render_proposal(
     failure_reason = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
     has_details = fault not in (None, CrewFault.ABSENT)
     signature = say.by_lines(why=failure_reason or "", has_details=has_details)
+    if finished.agent:
+        signature = say.agent_fell_back(agent=finished.agent, why=failure_reason)
     return replace(writer.render_from_lines(signature), fault=fault)
 
 

@@ -116,6 +116,8 @@ class WorkerContext:
         """The base URL of GitHub's web pages."""
         self.limits = limits
         self.crews = ports.crews
+        self.planning_profile = ports.planning_profile
+        self.reading_board = ports.reading_board
         self.session = ports.session
         self.warn = ports.warn
         self.library = ports.library

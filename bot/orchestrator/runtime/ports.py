@@ -13,6 +13,7 @@ from bot.github.port import GitHub
 from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.orchestrator.runtime.paper_library import PaperLibrary
+from bot.orchestrator.runtime.reading_board import ReadingBoard
 from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import SessionContents
@@ -67,3 +68,4 @@ class Ports:
     """Whether ``crews`` has a language model, or leaves its jobs to workers, which have their own settings."""
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
+    reading_board: ReadingBoard = field(default_factory=ReadingBoard)

@@ -124,6 +124,10 @@ class AgentLaunchProfile:
         words = " ".join(self.wrapper)
         return "{workspace}" in words and "{sibling}" not in words
 
+    def without_steps(self) -> "AgentLaunchProfile":
+        """Return the profile without set-up and test commands, for a job that runs only the agent."""
+        return replace(self, setup=(), test=(), repositories={}, accepted={})
+
     def get_siblings(self, repository: str) -> tuple[str, ...]:
         """Return the names of the repositories that are copied beside each workspace of ``repository``."""
         candidates = (steps.siblings for steps in self._list_steps(repository))

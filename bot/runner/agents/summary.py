@@ -64,11 +64,11 @@ def _read_file(path: Path) -> str:
         # A link could lead to a file that the agent's wrapper hides from it.
         if path.is_file() and not is_link(path):
             with path.open("rb") as file:
-                return _decode_text(file.read(_MAX_SUMMARY_BYTES)).strip()
+                return decode_agent_text(file.read(_MAX_SUMMARY_BYTES)).strip()
     return ""
 
 
-def _decode_text(data: bytes) -> str:
+def decode_agent_text(data: bytes) -> str:
     """Decode UTF-8, or what Windows PowerShell writes: UTF-16 and the Western code page."""
     if data.startswith(codecs.BOM_UTF16_LE):
         return data.decode("utf-16", "replace")

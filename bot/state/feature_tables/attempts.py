@@ -178,6 +178,17 @@ class AttemptBooking:
 
 
 @dataclass(frozen=True, slots=True)
+class ReadingBooking:
+    """A running reading as it is booked on its profile's account. Time and cost are as in ``AttemptBooking``."""
+
+    token: str
+    most_time: int
+    most_cost: int | None
+    time: int = 0
+    cost: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class ProfilePause:
     """A pause during which a profile starts no attempts.
 
@@ -241,6 +252,12 @@ class ProfileAccount:
     backoffs: tuple[RunnerBackoff, ...] = ()
     opened: int = 0
     """How many pull requests the profile has ever opened."""
+    reading: ReadingBooking | None = None
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether an attempt or a reading runs, and so reserves a part of the daily limits."""
+        return bool(self.running or self.reading)
 
 
 def _update_account_after_transfer(

@@ -32,6 +32,7 @@ from bot.features.runs.service.interruptions import (
 )
 from bot.features.runs.service.known_runners import TIME_TO_CONNECT
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
+from bot.features.runs.service.readings import ReadingService
 from bot.features.runs.service.reports import Report, ReportStore
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.runs.service.starting import AttemptStarter, build_question_texts
@@ -84,6 +85,7 @@ class RunService:
         self._build_issue_context = tools.get_issue_context
         self._stale_work = tools.backlog.stale_work
         self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
+        self.readings = ReadingService(calls)
         self.reports = ReportStore()
         self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)

@@ -243,7 +243,7 @@ class AttemptStarter:
         if self._may_slot_start(caller, params):
             reason, message = await self._explain_no_work(caller, params)
         busy = (
-            get_profile_account(profile, caller.state).running or self._starts_in_progress[profile]
+            get_profile_account(profile, caller.state).is_busy or self._starts_in_progress[profile]
         )
         is_looking_for_work = self._is_looking_for_work(caller, params, reason)
         is_catching_up = staleness is not None and not staleness.is_lasting

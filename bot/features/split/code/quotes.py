@@ -4,7 +4,7 @@ It finds runs of words, spans of code, paths, and names such as ``fee_rate``. It
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from bot.text.lazy_pattern import compile_lazily
 
@@ -38,24 +38,55 @@ class PrivateCodeDetector:
         """Return whether ``text`` has an identifier, a path, a word sequence or a statement that is only in
         the private code.
         """
-        pieces = (
-            *_IDENTIFIER.findall(text),
-            *_FILE_PATH.findall(text),
-            *_find_word_sequences(text),
-        )
-        if any(self._is_private(_normalize_words(piece)) for piece in pieces):
+        if any(map(self._is_private, _list_quotable_phrases(text))):
             return True
         words = _normalize_words(text)
-        statements = (
-            _normalize_words(line)
-            for line in self._private.split("\n")
-            if _CODE_PUNCTUATION.search(line)
+        return any(
+            line in words and self._is_private(line) for line in _list_statements(self._private)
         )
-        long_statements = (line for line in statements if len(line.split()) >= MIN_CODE_QUOTE_WORDS)
-        return any(line in words and self._is_private(line) for line in long_statements)
 
     def _is_private(self, words: str) -> bool:
         return words in self._private_words and words not in self._public_words
+
+
+def find_shared_phrases(texts: Sequence[str], files: Iterable[str]) -> tuple[str, ...]:
+    """Return what ``texts`` may have copied from ``files``.
+
+    For these texts, the result can stand in for the files in a ``PrivateCodeDetector``.
+    """
+    sought = {
+        phrase: {*phrase.split()} for text in texts for phrase in _list_quotable_phrases(text)
+    }
+    text_words = _normalize_words("\n".join(texts))
+    vocabulary = {*text_words.split()}
+    found = set[str]()
+    for file in files:
+        file_words = _normalize_words(file)
+        shared_words = vocabulary.intersection(file_words.split())
+        found.update(
+            phrase
+            for phrase, words in sought.items()
+            if words <= shared_words and phrase in file_words
+        )
+        # With the bracket, the detector takes the line for a statement again.
+        found.update(
+            f"{line}("
+            for line in _list_statements(file)
+            if vocabulary.issuperset(line.split()) and line in text_words
+        )
+    return tuple(sorted(found))
+
+
+def _list_quotable_phrases(text: str) -> Iterator[str]:
+    """Yield the normalized identifiers, paths and word sequences of ``text``."""
+    pieces = (*_IDENTIFIER.findall(text), *_FILE_PATH.findall(text), *_find_word_sequences(text))
+    return map(_normalize_words, pieces)
+
+
+def _list_statements(code: str) -> Iterator[str]:
+    """Yield the normalized lines of ``code`` that are statements, and long enough to count as a quote."""
+    lines = (_normalize_words(line) for line in code.split("\n") if _CODE_PUNCTUATION.search(line))
+    return (line for line in lines if len(line.split()) >= MIN_CODE_QUOTE_WORDS)
 
 
 def drop_code_blocks(markdown: str) -> str:

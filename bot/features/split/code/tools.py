@@ -21,6 +21,7 @@ from bot.features.split.code.readings import FileLookupRecord
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
+from bot.record.readings import FoundQuotes
 from bot.state.visibility import may_show_code
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_hidden_text
@@ -60,6 +61,25 @@ class CodeTools:
         """The repositories whose files the crew asked for but may not see."""
         self.unavailable_repos: set[RepoId] = set()
         """The repositories whose files the crew asked for but GitHub did not deliver."""
+        self._local_phrases: list[str] = []
+        """What an agent's answer shares with files of its machine, which nobody has published."""
+
+    def admit_checkouts(self, repos: Iterable[RepoId]) -> list[RepoId]:
+        """Return those of ``repos`` whose code an agent may get, and record them as seen and the others as unshared."""
+        for repo in repos:
+            if may_show_code(self._context.state, repo, self._plan.repo):
+                self.seen_texts[repo] = []
+            else:
+                self.unshared_repos.add(repo)
+        return [*self.seen_texts]
+
+    def record_quotes(self, quotes: Iterable[FoundQuotes]) -> None:
+        """Count as seen all that an agent's answer shares with its files, since ecos does not know which it read."""
+        for found in quotes:
+            if found.repository_id is None:
+                self._local_phrases += found.phrases
+            else:
+                self.seen_texts[RepoId(found.repository_id)] += found.phrases
 
     async def check_out(self, repo: RepoId, commit: str | None = None) -> RepositoryFiles | None:
         """Return the files of ``repo``, if the plan's readers may see them. Raises Outage."""
@@ -95,7 +115,7 @@ class CodeTools:
         )
         return {
             "repository": self._audience().render_repo_name(repo),
-            **self._build_privacy_warning(repo),
+            **self.build_privacy_warning(repo),
             **answer,
         }
 
@@ -151,6 +171,8 @@ class CodeTools:
                 else:
                     private.extend(texts)
             is_public = state.repositories[target_repo].snapshot.visibility is Visibility.PUBLIC
+            if is_public:
+                private += self._local_phrases
             if is_public and not may_show_code(state, plan, target_repo):
                 private += find_code_blocks(brief.text)  # people paste code into plans and comments
             return PrivateCodeDetector(private, public)
@@ -182,7 +204,7 @@ class CodeTools:
         }
         return await tools[lookup](checkout, question)
 
-    def _build_privacy_warning(self, repo: RepoId) -> ToolAnswer:
+    def build_privacy_warning(self, repo: RepoId) -> ToolAnswer:
         """Return the part of an answer that tells the planner in which repositories it must not quote ``repo``."""
         audience = self._audience()
         destinations = verify.list_destination_repos(self._plan, audience)

@@ -1,0 +1,49 @@
+"""Runs the agent of ``ecos split --agent`` in that command's own process, so that any running bot will do."""
+
+import asyncio
+from collections.abc import Callable, Mapping
+from functools import partial
+
+from bot.cli.agents.local_readings import open_reading_parts
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.draft_progress import DraftProgress
+from bot.runner.reading.job import try_reading
+from bot.system.tasks import cancel_and_wait
+
+POLL_INTERVAL_SECONDS = 0.25
+_tell = partial(print_safe_text, err=True)
+
+
+def check_planning_agent(environment: Mapping[str, str], profile: str) -> None:
+    """Raise Misconfigured or Outage if the agent of ``profile`` could not start."""
+
+    async def open_and_close() -> None:
+        async with open_reading_parts(environment, profile, _tell):
+            pass
+
+    asyncio.run(open_and_close())
+
+
+def run_planning_agent(
+    environment: Mapping[str, str], profile: str, draft: str, is_reported: Callable[[], object]
+) -> None:
+    """Let the agent work on ``draft`` and show its progress, until the draft is written or has ended."""
+    progress = DraftProgress(environment, draft)
+
+    async def show_progress() -> None:
+        while True:
+            await asyncio.sleep(POLL_INTERVAL_SECONDS)
+            progress.record_wait(POLL_INTERVAL_SECONDS)
+
+    async def serve_draft() -> None:
+        async with open_reading_parts(environment, profile, _tell) as parts:
+            progress_task = asyncio.create_task(show_progress())
+            try:
+                while not (is_reported() or progress.has_ended):
+                    progress.raise_if_stuck()
+                    await try_reading(parts, draft)
+                    await asyncio.sleep(POLL_INTERVAL_SECONDS)
+            finally:
+                await cancel_and_wait(progress_task)
+
+    asyncio.run(serve_draft())

@@ -1,0 +1,80 @@
+"""Has the instructions of a planner and reads its answer, for the crew and for a coding agent. It needs no CrewAI."""
+
+from pathlib import Path
+from typing import Any, get_type_hints
+
+import yaml
+
+from bot.crews.brief import Brief
+from bot.crews.llm.answer_parsing import parse_model_answer
+from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
+from bot.crews.proposal import (
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_TITLE_LENGTH,
+    MAX_QUOTE_LENGTH,
+    Proposal,
+    Revision,
+    apply_revision,
+)
+from bot.crews.split.step_order import SplitRole
+from bot.crews.strict_json import MalformedJson
+
+PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
+
+
+def render_instructions(role: SplitRole, max_issues: int) -> str:
+    template: str = PROMPTS[role]["description"]
+    return template.format(
+        issues=max_issues,
+        title=MAX_PROPOSED_TITLE_LENGTH,
+        body=MAX_PROPOSED_BODY_LENGTH,
+        reason=MAX_QUOTE_LENGTH,
+    )
+
+
+def number_lines(text: str) -> str:
+    """Return the lines of a plan that are not empty, each after the number by which a passage names it."""
+    lines = enumerate(text.split("\n"), start=1)
+    return "\n".join(f"{number}| {line}" for number, line in lines if line.strip())
+
+
+def describe_plan(brief: Brief, text: str) -> dict[str, object]:
+    """Return the data of a prompt: the plan with ``text``, its open lines, and its linked work."""
+    return {
+        "plan": {"item": brief.ref, "title": brief.title, "text": text},
+        "open_lines": {line.id: line.words for line in brief.theory},
+        "linked": [
+            {"item": work.ref, "title": work.title or None, "state": work.state}
+            for work in brief.work
+        ],
+    }
+
+
+def wrap_in_data_block(text: str) -> str:
+    return f"{DATA_BLOCK_START}\n{text}\n{DATA_BLOCK_END}"
+
+
+def list_answer_fields(kind: type) -> dict[str, Any]:
+    """Return the fields of the answer type ``kind`` that a model fills in, with their types."""
+    return {name: hint for name, hint in get_type_hints(kind).items() if name != "lines_read"}
+
+
+def get_answer_fields(proposal: Proposal | None) -> dict[str, object]:
+    """Return the fields of ``proposal`` that the planner wrote, without those that ecos sets."""
+    return {name: getattr(proposal, name) for name in list_answer_fields(Proposal)}
+
+
+def parse_planner_answer(text: str, last_proposal: Proposal | None) -> Proposal:
+    """Return the proposal that results from the planner's answer. Raises MalformedJson.
+
+    A whole proposal is accepted in place of a revision too.
+    """
+    if last_proposal is None:
+        return parse_model_answer(Proposal, text)
+    try:
+        return apply_revision(last_proposal, parse_model_answer(Revision, text))
+    except MalformedJson as error:
+        try:
+            return parse_model_answer(Proposal, text)
+        except MalformedJson:
+            raise error from None

@@ -1,0 +1,180 @@
+"""Has an agent make the proposal of one split, and sends an invalid answer back once."""
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from bot.crews.brief import Brief
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal
+from bot.crews.split.planner_task import number_lines, parse_planner_answer
+from bot.crews.split.step_order import SplitRole, dump_prompt_json
+from bot.crews.step_order import MAX_ERROR_LENGTH
+from bot.crews.strict_json import MalformedJson
+from bot.errors import Outage
+from bot.features.drafts.table import DraftStage
+from bot.features.drafts.writers.draft_writer import build_item_audience
+from bot.features.split.by_agent import material, prompt
+from bot.features.split.lookups import SplitLookups
+from bot.features.split.verify import list_destination_repos, resolve_repository_name
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.reading_board import Reading
+from bot.orchestrator.runtime.scheduler import WakeSignal
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.record.readings import InputFile, ReadingJob, ReadingResult
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_show_code
+from bot.text.plain import to_plain_line
+from bot.vocabulary import DraftId, RepoId, Visibility
+
+_CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AgentPlanning:
+    """One split that the agent of ``profile`` plans."""
+
+    draft: DraftId
+    profile: str
+    brief: Brief
+    lookups: SplitLookups
+    context: WorkerContext
+    log_step: Callable[[str, str], Awaitable[None]]
+    """Logs a step of the draft, by its name and its text. Raises NoDraft if the brief may not be shown any more."""
+
+    @property
+    def _audience(self) -> Audience:
+        return build_item_audience(self.brief.target, self.context)
+
+    async def make_proposal(self, *, is_from_terminal: bool) -> Finished:
+        """Return the agent's proposal, which is not verified yet, or why there is none."""
+        wanted = material.list_wanted_repositories(self.brief, self._audience)
+        repos = self.lookups.code_tools.admit_checkouts(wanted)
+        job = await self._build_job(repos)
+        surroundings = {
+            "checkouts": self._describe_checkouts(job),
+            **await self.lookups.describe_surroundings(self.brief, repos),
+        }
+        await self.log_step(DraftStage.AGENT_WAITING, self.profile)
+        on_taken = partial(self.log_step, DraftStage.AGENT_READING, self.profile)
+        reading = Reading(
+            job, WakeSignal(self.context.scheduler), on_taken, is_reserved=is_from_terminal
+        )
+        with self.context.reading_board.post(reading):
+            proposal, result = await self._ask_and_correct(reading, surroundings)
+        trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
+        if not all(map(self._may_readers_see, repos)):
+            return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
+        if proposal is None:
+            return Finished((), DraftAuthorKind.TEMPLATE, trouble, result.fault, agent=self.profile)
+        await self.log_step(SplitRole.PLANNER, dump_prompt_json(proposal))
+        return Finished((), DraftAuthorKind.CREW, trouble, proposal=proposal, agent=self.profile)
+
+    def _may_readers_see(self, repo: RepoId) -> bool:
+        return may_show_code(self.context.state, repo, self.brief.target.repo)
+
+    async def _build_job(self, repos: Sequence[RepoId]) -> ReadingJob:
+        state = self.context.state
+        plan_file = InputFile(prompt.PLAN_FILE, number_lines(self.brief.text))
+        shareable = filter(self._may_readers_see, state.repositories)
+        return ReadingJob(
+            name=self.draft,
+            profile=self.profile,
+            item=str(get_issue_ref(state, self.brief.target)),
+            checkouts=material.name_checkouts(repos, state),
+            files=(plan_file, *await self._fetch_neighbours()),
+            shareable_repositories=tuple(
+                str(state.repositories[repo].snapshot.name) for repo in shareable
+            ),
+        )
+
+    async def _fetch_neighbours(self) -> list[InputFile]:
+        source = material.find_source_file(self.brief.target, self._audience)
+        if source is None or not self._may_readers_see(source.repo):
+            return []
+        try:
+            files = await material.fetch_neighbours(source, self.brief.text, self.context)
+        except Outage:
+            self.lookups.code_tools.unavailable_repos.add(source.repo)
+            return []
+        self.lookups.code_tools.seen_texts[source.repo] += (file.text for file in files)
+        return files
+
+    def _describe_checkouts(self, job: ReadingJob) -> list[Mapping[str, object]]:
+        return [
+            {
+                "repository": self._audience.render_repo_name(RepoId(checkout.id)),
+                "folder": checkout.folder,
+                **self.lookups.code_tools.build_privacy_warning(RepoId(checkout.id)),
+            }
+            for checkout in job.checkouts
+        ]
+
+    async def _ask_and_correct(
+        self, reading: Reading, surroundings: Mapping[str, object]
+    ) -> tuple[Proposal | None, ReadingResult]:
+        """Return the agent's last readable proposal, if there is one, and the result of its last run."""
+        earlier = self.brief.wish.earlier if self.brief.wish else None
+        first, result = await self._ask(reading, surroundings, earlier, "")
+        if result.fault in _CORRECTABLE_FAULTS:
+            correction = prompt.render_repair_request(result.answer, result.detail)
+        elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief)):
+            correction = prompt.render_revision_request(problems)
+        else:
+            return first, result
+        await self.log_step(DraftStage.AGENT_CORRECTING, self.profile)
+        second, result = await self._ask(reading, surroundings, first or earlier, correction)
+        return second or first, result
+
+    async def _ask(
+        self,
+        reading: Reading,
+        surroundings: Mapping[str, object],
+        last: Proposal | None,
+        correction: str,
+    ) -> tuple[Proposal | None, ReadingResult]:
+        """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
+        order_step = partial(
+            self.context.reading_board.order_step, reading, lambda: self.context.now
+        )
+        result = await order_step(
+            prompt=prompt.render_agent_prompt(self.brief, surroundings, last, correction)
+        )
+        if result.fault:
+            return None, result
+        try:
+            proposal = await self.context.run_in_thread(
+                partial(parse_planner_answer, result.answer, last)
+            )
+        except MalformedJson as error:
+            return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
+        if self._may_reach_other_readers(proposal, reading.job):
+            texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal))
+            search = await order_step(texts=tuple(sorted(texts)))
+            if search.fault:
+                return None, search
+            self.lookups.code_tools.record_quotes(search.quotes)
+        return replace(proposal, lines_read=None), result
+
+    def _may_reach_other_readers(self, proposal: Proposal, job: ReadingJob) -> bool:
+        """Return whether ``proposal`` may be shown to people who cannot see all that the agent could read."""
+        audience = self._audience
+        state = audience.state
+        plan = self.brief.target
+        named = {resolve_repository_name(issue.repository, audience) for issue in proposal.issues}
+        targets = [repo for repo in list_destination_repos(plan, audience) if repo in named]
+        return any(
+            state.repositories[target].snapshot.visibility is Visibility.PUBLIC
+            or not may_show_code(state, RepoId(checkout.id), target)
+            for target in (plan.repo, *targets)
+            for checkout in job.checkouts
+        )
+
+
+def _list_texts(proposal: Proposal) -> set[str]:
+    return {
+        *(text for issue in proposal.issues for text in (issue.title, issue.body, *issue.skills)),
+        *(entry.why for entry in proposal.left_out),
+        *(dependency.why for dependency in proposal.dependencies),
+    }

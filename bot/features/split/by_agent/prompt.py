@@ -1,0 +1,73 @@
+"""Writes the prompt of an agent that plans. Pure."""
+
+from collections.abc import Mapping
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, Proposal
+from bot.crews.split.planner_task import (
+    PROMPTS,
+    describe_plan,
+    get_answer_fields,
+    number_lines,
+    render_instructions,
+    wrap_in_data_block,
+)
+from bot.crews.split.step_order import SplitRole, dump_prompt_json
+from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
+
+PLAN_FILE = "numbered-plan.txt"
+MAX_INLINE_PLAN_CHARS = 60_000
+"""A longer plan is only in its file, which the agent can read piece by piece."""
+
+
+def render_agent_prompt(
+    brief: Brief,
+    surroundings: Mapping[str, object],
+    last_proposal: Proposal | None,
+    correction: str,
+) -> str:
+    """Return the whole prompt. Each run of an agent starts without memory, so a ``correction`` comes with the task.
+
+    ``surroundings`` has what a crew would look up with its tools.
+    """
+    texts = PROMPTS["coding_agent"]
+    plan_path = f"{INPUT_FOLDER}/{PLAN_FILE}"
+    data = {**describe_plan(brief, text=f"see {plan_path}"), **surroundings}
+    blocks = [
+        texts["opening"].format(inputs=INPUT_FOLDER, answer=ANSWER_FILE),
+        PROMPTS["agents"][SplitRole.PLANNER]["backstory"],
+        render_instructions(SplitRole.PLANNER, MAX_PROPOSED_ISSUES),
+        PROMPTS["research"],
+        _render_data(data),
+    ]
+    if len(brief.text) <= MAX_INLINE_PLAN_CHARS:
+        # No line of the plan can pass for the end of the block, since each begins with its number.
+        blocks += ["The plan's text:", wrap_in_data_block(number_lines(brief.text))]
+    else:
+        blocks.append(f"Read the plan's text in `{plan_path}`, to its last line.")
+    if brief.wish:
+        wish = {"wish": brief.wish.words, "unticked": brief.wish.unticked}
+        blocks += [PROMPTS[SplitRole.PLANNER]["wish"], _render_data(wish)]
+    blocks.append(correction)
+    if last_proposal:
+        blocks.append(_render_data({"proposal": get_answer_fields(last_proposal)}))
+    blocks += [
+        texts["closing"].format(answer=ANSWER_FILE),
+        PROMPTS["answers"]["Revision" if last_proposal else "Proposal"],
+    ]
+    return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def render_repair_request(answer: str, error: str) -> str:
+    """Return the correction for an answer that could not be read."""
+    return f"{PROMPTS['repair']}\n\n{_render_data({'error': error, 'answer': answer})}"
+
+
+def render_revision_request(problems: object) -> str:
+    """Return the correction for a proposal with ``problems``."""
+    return f"{PROMPTS['revision']}\n\n{_render_data({'problems': problems})}"
+
+
+def _render_data(data: Mapping[str, object]) -> str:
+    # The tools with which agents read a file cut long lines.
+    return wrap_in_data_block(dump_prompt_json(data, indent=1))

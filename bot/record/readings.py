@@ -1,0 +1,69 @@
+"""Defines what the bot and a runner tell each other about a reading.
+
+In a reading, a profile's agent reads scratch checkouts, publishes nothing, and answers in one file.
+"""
+
+from bot.frozen import dataclass
+from bot.record.draft import CrewFault
+
+ANSWER_FILE = "ecos-answer.json"
+INPUT_FOLDER = "ecos-input"
+"""The folder beside the checkouts that has the other files for the agent."""
+MAX_ANSWER_BYTES = 200_000
+
+
+@dataclass(frozen=True, slots=True)
+class ReadingCheckout:
+    """A repository whose default branch the agent finds in ``folder``."""
+
+    repository: str
+    id: int
+    folder: str
+
+
+@dataclass(frozen=True, slots=True)
+class InputFile:
+    name: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class ReadingJob:
+    """What the agent of ``profile`` gets to read for the issue ``item``."""
+
+    name: str
+    profile: str
+    item: str
+    checkouts: tuple[ReadingCheckout, ...]
+    files: tuple[InputFile, ...]
+    shareable_repositories: tuple[str, ...]
+    """All repositories whose files the readers of ``item`` may see."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReadingOrder:
+    """The runner's next step: to run the agent with ``prompt``, or else to find what ``texts`` quote."""
+
+    number: int
+    prompt: str = ""
+    texts: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class FoundQuotes:
+    """The words that texts share with a repository, or with ``None``, with files of the runner's machine."""
+
+    repository_id: int | None
+    phrases: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class ReadingResult:
+    """What came of the order ``number``."""
+
+    number: int
+    answer: str = ""
+    quotes: tuple[FoundQuotes, ...] = ()
+    fault: CrewFault | None = None
+    detail: str = ""
+    """The fault in words for the operator. They may name folders of the runner's machine."""

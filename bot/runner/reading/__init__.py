@@ -1,0 +1,1 @@
+"""Does readings: an agent reads scratch checkouts, publishes nothing, and returns one file."""

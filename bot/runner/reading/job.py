@@ -1,0 +1,174 @@
+"""Takes a reading, and carries out the bot's orders until the bot is content."""
+
+import asyncio
+from contextlib import closing, suppress
+from dataclasses import replace
+
+import msgspec
+
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.runs.arguments import ProfileLimits
+from bot.features.runs.operations import REPORT_READING, TAKE_READING
+from bot.features.runs.reading_arguments import ReadingGrant, ReportReading, TakeReading
+from bot.record.draft import CrewFault
+from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
+from bot.runner.agents import launch, supervise
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.reading.answer_file import read_answer_file
+from bot.runner.reading.scratch import ScratchFolder
+from bot.system.files import remove_tree
+from bot.system.tasks import cancel_and_wait, wait_for
+
+REPORT_INTERVAL_SECONDS = 2
+ORDER_POLL_SECONDS = 0.1
+MAX_FAILED_REPORTS = 30
+LAST_REPORT_TIMEOUT_SECONDS = 5
+MAX_RESULT_BYTES = 250_000
+"""The size of the largest result that fits into a request to the bot."""
+
+
+async def try_reading(parts: RunnerParts, name: str) -> None:
+    """Do the reading ``name`` if it waits, and no other process reads with this profile. Raises Outage and OSError."""
+    parts.folder.create_subfolders()
+    if lock := parts.folder.get_reading_files(parts.profile.name).try_lock():
+        with closing(lock):
+            limits = msgspec.convert({**parts.profile.limits}, ProfileLimits)
+            if grant := (await parts.bot.call(TAKE_READING, TakeReading(name, limits))).grant:
+                await _ReadingExecutor(parts, grant).run()
+
+
+class _ReadingExecutor:
+    """Runs one reading. Its agent gets no token, neither for ecos nor for GitHub."""
+
+    def __init__(self, parts: RunnerParts, grant: ReadingGrant) -> None:
+        self._parts = parts
+        self._grant = grant
+        folder = parts.folder.get_reading_files(parts.profile.name).scratch
+        # Each reading has a new folder, since Windows may refuse to delete the last one.
+        self._scratch = ScratchFolder(parts, grant.job, folder / grant.token[:6])
+        self._launch_job = launch.LaunchJob(
+            profile=parts.profile.without_steps(),
+            repository="",
+            workspace=self._scratch.workspace,
+            clone=self._scratch.empty_folder,
+            folder=folder,
+            log=parts.folder.get_issue_files(grant.job.item).log,
+            environment=parts.environment,
+            tokens=(parts.pulls.token(),),
+        )
+        self._agent_runs: list[supervise.ProgramProgress] = []
+
+    @property
+    def _seconds_used(self) -> float:
+        return sum(run.seconds for run in self._agent_runs)
+
+    @property
+    def _dollars_reported(self) -> float:
+        return sum(run.dollars or 0 for run in self._agent_runs)
+
+    async def run(self) -> None:
+        """Carry out all orders. However that ends, report the cost and remove the checkouts."""
+        order: ReadingOrder | None = self._grant.order
+        try:
+            while order is not None:
+                order = await self._follow_order(order)
+        finally:
+            with suppress(Outage, Misconfigured, UserMistake, TimeoutError):
+                await wait_for(self._report(is_last=True), LAST_REPORT_TIMEOUT_SECONDS)
+            await self._remove_files()
+
+    async def _remove_files(self) -> None:
+        with suppress(OSError):  # The next reading tries again.
+            await asyncio.to_thread(remove_tree, self._launch_job.folder)
+
+    async def _follow_order(self, order: ReadingOrder) -> ReadingOrder | None:
+        """Carry out ``order`` while reporting to the bot, and return the next one, if there is any."""
+        work = asyncio.create_task(self._carry_out(order))
+        failed_reports = 0
+        try:
+            while True:
+                await asyncio.wait([work], timeout=REPORT_INTERVAL_SECONDS)
+                try:
+                    newest = await self._report(work.result() if work.done() else None)
+                except Outage:
+                    failed_reports += 1
+                    if failed_reports >= MAX_FAILED_REPORTS:
+                        raise
+                    await asyncio.sleep(REPORT_INTERVAL_SECONDS)
+                    continue
+                if newest != order:
+                    return newest
+                failed_reports = 0
+                await asyncio.sleep(ORDER_POLL_SECONDS)
+        finally:
+            await cancel_and_wait(work, repeat_seconds=5)
+
+    async def _report(
+        self, result: ReadingResult | None = None, *, is_last: bool = False
+    ) -> ReadingOrder | None:
+        is_cost_known = all(run.dollars is not None for run in self._agent_runs)
+        is_estimated = not is_cost_known and self._grant.dollars is not None
+        report = ReportReading(
+            profile=self._grant.job.profile,
+            token=self._grant.token,
+            seconds=self._seconds_used,
+            dollars=None if is_estimated else self._dollars_reported,
+            result=result,
+            is_last=is_last,
+        )
+        return (await self._parts.bot.call(REPORT_READING, report)).order
+
+    async def _carry_out(self, order: ReadingOrder) -> ReadingResult:
+        """Return the result of ``order`` without secrets. A fault of this machine is a result too."""
+        try:
+            if order == self._grant.order:
+                await self._prepare_folder()
+            if order.prompt:
+                result = await self._ask_agent(order)
+            else:
+                result = ReadingResult(
+                    order.number, quotes=await self._scratch.find_quotes(order.texts)
+                )
+        except launch.CannotStart as error:
+            result = ReadingResult(order.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
+        except (Outage, OSError) as error:
+            result = ReadingResult(order.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))
+        mask = self._launch_job.secrets.mask
+        result = replace(result, answer=mask(result.answer), detail=mask(result.detail))
+        if len(msgspec.json.encode(result)) > MAX_RESULT_BYTES:
+            detail = f"{ANSWER_FILE} is too large to be sent"
+            return ReadingResult(order.number, fault=CrewFault.HUGE_ANSWER, detail=detail)
+        return result
+
+    async def _prepare_folder(self) -> None:
+        job = self._grant.job
+        names = ", ".join(checkout.repository for checkout in job.checkouts)
+        detail = f"{job.profile} reads {names} for {job.item}. `ecos run logs {job.item}` shows its output."
+        self._parts.report(RunnerEvent(event="notice", detail=detail))
+        await supervise.end_leftover_processes(self._launch_job)
+        await self._remove_files()
+        await self._scratch.fill()
+
+    async def _ask_agent(self, order: ReadingOrder) -> ReadingResult:
+        """Run the agent with what is left of the allowance, and return its answer."""
+        grant = self._grant
+        minutes = (grant.seconds - self._seconds_used) / 60
+        dollars = None if grant.dollars is None else grant.dollars - self._dollars_reported
+        if minutes <= 0 or (dollars is not None and dollars <= 0):
+            return ReadingResult(order.number, fault=CrewFault.AGENT_LIMIT)
+        answer_file = self._scratch.workspace / ANSWER_FILE
+        remove_tree(answer_file)
+        progress = supervise.ProgramProgress()
+        self._agent_runs.append(progress)
+        job = replace(self._launch_job, minutes=minutes, dollars=dollars)
+        ending = await supervise.run_agent(job, order.prompt, progress)
+        result = read_answer_file(answer_file, order.number)
+        if result.fault is not CrewFault.NO_ANSWER_FILE:
+            return result
+        if ending.kind == "limit":
+            return replace(result, fault=CrewFault.AGENT_LIMIT, detail=ending.detail)
+        # Without a file or a cost it has hardly reached its model, and must not be charged its whole allowance.
+        progress.dollars = progress.dollars or 0
+        if ending.kind == "exited":
+            return result
+        return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)

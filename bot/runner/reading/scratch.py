@@ -1,0 +1,101 @@
+"""Builds the folder in which an agent reads. Its checkouts are plain files, without history, remote or credential."""
+
+import asyncio
+import os
+import re
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from bot.config.plain_text import decode_leniently
+from bot.errors import Outage
+from bot.features.split.code.quotes import find_shared_phrases
+from bot.record.readings import INPUT_FOLDER, FoundQuotes, ReadingCheckout, ReadingJob
+from bot.runner.git.program import NULL_DEVICE
+from bot.runner.git.work_folder import Copy, is_valid_copy_name
+from bot.runner.parts import RunnerParts
+from bot.runner.reading.attachments import load_attachments
+from bot.system.files import allow_long_path, remove_tree
+from bot.system.private_files import make_private_folder
+from bot.vocabulary import RepoName
+
+_WITHOUT_USER_SETTINGS = {"GIT_CONFIG_GLOBAL": NULL_DEVICE, "GIT_CONFIG_NOSYSTEM": "1"}
+
+
+class ScratchFolder:
+    """The files of one reading, below ``root``. The methods raise Outage and OSError."""
+
+    def __init__(self, parts: RunnerParts, job: ReadingJob, root: Path) -> None:
+        self.workspace = root / "work"
+        self.empty_folder = root / "empty"
+        """What a wrapper mounts in place of a clone."""
+        self._parts = parts
+        self._job = job
+        self._root = root
+        self._attachments = load_attachments(parts.folder, job)
+        self._copies: dict[int, Copy] = {}
+
+    async def fill(self) -> None:
+        """Write the default branch of each repository, and the other files."""
+        inputs = self.workspace / INPUT_FOLDER
+        for folder in (self._root.parent, self._root, self.empty_folder, self.workspace, inputs):
+            make_private_folder(folder)
+        for file in (*self._attachments, *self._job.files):
+            name = re.sub(r"[^\w.-]", "_", file.name)
+            name = name if is_valid_copy_name(name) else f"_{name}"
+            (inputs / name).write_bytes(file.text.encode(errors="replace"))
+        for checkout in self._job.checkouts:
+            copy = self._copies[checkout.id] = await self._fetch_copy(checkout)
+            await self._write_copy(copy, self.workspace / copy.name)
+        # Some agents refuse to start outside a repository, and others would take one further up for theirs.
+        git = self._parts.workspaces.git.in_folder(self.workspace, **_WITHOUT_USER_SETTINGS)
+        await git("init", "--quiet", "--template=", "--initial-branch=main")
+
+    async def find_quotes(self, texts: Sequence[str]) -> tuple[FoundQuotes, ...]:
+        """Find what ``texts`` share with each repository and with the attachments.
+
+        The files are written anew for that, since the agent may have changed its own.
+        """
+        attached = (file.text for file in self._attachments)
+        found = [FoundQuotes(None, await asyncio.to_thread(find_shared_phrases, texts, attached))]
+        folder = self._root / "compared"
+        for repository_id, copy in self._copies.items():
+            await asyncio.to_thread(remove_tree, folder)
+            await self._write_copy(copy, folder)
+            phrases = await asyncio.to_thread(
+                find_shared_phrases, texts, _read_paths_and_texts(folder)
+            )
+            found.append(FoundQuotes(repository_id, phrases))
+        return tuple(found)
+
+    async def _fetch_copy(self, checkout: ReadingCheckout) -> Copy:
+        remote = await self._parts.pulls.fetch_repository(RepoName(*checkout.repository.split("/")))
+        if remote.id != checkout.id:
+            raise Outage(f"another repository is called {checkout.repository} now")
+        if not is_valid_copy_name(checkout.folder):
+            raise Outage(f"no folder on this machine can be called {checkout.folder}")
+        clone = self._parts.workspaces.get_clone(remote)
+        return Copy(checkout.folder, clone, await clone.fetch_tip(remote, ""))
+
+    async def _write_copy(self, copy: Copy, folder: Path) -> None:
+        make_private_folder(folder)
+        if not copy.commit:  # The repository is empty.
+            return
+        index = self._root / "index"
+        remove_tree(index)
+        git = copy.clone.git.in_folder(
+            folder, GIT_WORK_TREE=str(folder), GIT_INDEX_FILE=str(index), **_WITHOUT_USER_SETTINGS
+        )
+        # A link could lead to files that the issue's readers may not see.
+        await git.with_settings({"core.symlinks": "false"})(
+            "read-tree", "--reset", "-u", copy.commit
+        )
+
+
+def _read_paths_and_texts(root: Path) -> Iterator[str]:
+    """Yield the path of each file below ``root``, and its content unless it is binary."""
+    root = allow_long_path(root)
+    for folder, _, names in os.walk(root):
+        for name in names:
+            path = Path(folder, name)
+            text = decode_leniently(path.read_bytes())
+            yield path.relative_to(root).as_posix() + ("" if "\0" in text else f"\n{text}")

@@ -1,0 +1,223 @@
+"""A profile's agent plans a split."""
+
+import asyncio
+import json
+
+import pytest
+
+from bot.features.runs import arguments as runs
+from bot.features.runs.limits import build_budget
+from bot.features.runs.operations import REPORT_READING, SET, TAKE_READING
+from bot.features.runs.reading_arguments import ReportReading, TakeReading
+from bot.lab.runs.lab import PROFILE, TOKEN
+from bot.runner.slots import AgentRunner
+from bot.system.tasks import cancel_and_wait
+from tests.runner.planning_harness import PLAN, PLAN_TEXT, build_answer, build_issue, open_planner
+
+pytestmark = pytest.mark.anyio
+
+BY_AGENT = "Written by the agent `scripted`"
+FELL_BACK = "fell back to the plan's outline"
+
+
+@pytest.fixture
+async def planner(tmp_path):
+    async with open_planner(tmp_path) as opened:
+        yield opened
+
+
+async def test_planner_reads_only_what_it_may_and_publishes_nothing(tmp_path):
+    text = f"{PLAN_TEXT}\nLook at shop/vault and shop/hidden.\n<!-- marmalade -->"
+    async with open_planner(tmp_path, text) as planner:
+        lab = planner.lab
+        lab.open("web", "Gift cards with marmalade", PLAN_TEXT, by="stranger")
+        lab.open("hidden", "Gift cards with marmalade")
+        lab.open("web", "Draw the vouchers")
+        lab.comment(PLAN, "Cards never expire.")
+        url = f"{lab.stage.world.store.links.web}/shop/api.git"
+        planner.script(
+            build_answer(build_issue(words=f"Sign in with {TOKEN}.")),
+            then="echo x > api/new.py; git add -A; git -c user.name=a -c user.email=a@b commit -m x; "
+            f"git push {url} HEAD:refs/heads/x || touch $0/refused",
+        )
+
+        proposal = await planner.split()
+
+        (prompt,) = planner.prompts
+        assert BY_AGENT in proposal
+        assert "could not see the code of `vault`" in proposal
+        assert "3| - [ ] Store the gift cards" in prompt
+        assert "Draw the vouchers" in prompt
+        assert "Cards never expire." in prompt
+        assert "marmalade" not in prompt
+        folders = {path.name for path in (planner.records / "folder0").iterdir()}
+        assert folders == {".git", "api", "web", "ecos-input"}
+        variables = (planner.records / "env").read_text("utf-8")
+        assert "ECOS_TOKEN" not in variables
+        assert TOKEN not in variables + proposal
+        assert (planner.records / "refused").exists()
+        assert (lab.files("api").keys(), lab.pulls(), lab.faults()) == ({"README.md"}, {}, [])
+        assert not planner.machine.parts.folder.get_reading_files(PROFILE).scratch.exists()
+
+
+async def test_no_agent_starts_for_an_outsiders_plan_or_for_a_comment_that_names_it(planner):
+    lab = planner.lab
+    plan = lab.open("web", "Cards", PLAN_TEXT, by="stranger")
+    await planner.ask(plan)
+    assert not planner.board.readings
+    lab.comment(PLAN, f"/ecos split --agent {PROFILE}")
+    await lab.until(lambda: planner.board.readings or lab.comments(PLAN)[1:])
+    assert not planner.board.readings
+
+    assert "only in a terminal" in await planner.read_reply()
+    assert "approve-text" in lab.comments(plan)[-1]
+
+
+async def test_private_code_stays_out_of_a_public_issue_although_the_agent_deleted_its_file(
+    planner,
+):
+    planner.write_file("api", "fees.py", "secret_margin = card_total * 3\n")
+    planner.write_file("web", "cards.js", "show(card_total)\n")
+    answer = build_answer(
+        build_issue(words="Use secret_margin."),
+        build_issue("N2", "Show the fee", "Print secret_margin there.", repository="web"),
+        build_issue("N3", "Round sums", "Round card_total up.", repository="web"),
+    )
+    planner.script(answer, answer, then="rm -f api/fees.py")
+
+    proposal = await planner.split()
+
+    assert "may not see" in planner.prompts[1]
+    assert "Use secret_margin" in proposal
+    assert "Round card_total" in proposal
+    assert "Print secret_margin" not in proposal
+
+
+async def test_planning_counts_against_the_limits_and_obeys_them(planner):
+    planner.machine.configure(limits={"daily_attempts": 1, "dollars": 2})
+    planner.script("No JSON", f"```json\n{build_answer()}\n```".encode("utf-16"))
+
+    assert BY_AGENT in await planner.split()
+    assert "expected JSON" in planner.prompts[1]
+    assert (planner.account.today.attempts, planner.account.today.cost) == (1, 2_000_000)
+
+    assert "has reached a limit" in await planner.split()
+    await planner.machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
+    assert "is paused" in await planner.split()
+    assert len(planner.prompts) == 2
+
+
+@pytest.mark.parametrize(
+    ("command", "reason", "starts"),
+    [
+        ("echo Done. > ecos-answer.json", "was no JSON", 2),
+        ("yes | head -c 9000000 > ecos-answer.json", "was too large", 2),
+        ("ln -sf $0/answer0 ecos-answer.json", "wrote no answer file", 2),
+        pytest.param("rm ecos-answer.json; exit 1", "the agent failed", 1, marks=pytest.mark.long),
+    ],
+)
+async def test_proposal_falls_back_to_the_outline_and_says_why(planner, command, reason, starts):
+    planner.script(build_answer(), then=command)
+
+    proposal = await planner.split()
+
+    assert FELL_BACK in proposal
+    assert reason in proposal
+    assert "Store the gift cards" in proposal
+    assert len(planner.prompts) == starts
+
+
+@pytest.mark.long
+async def test_runner_revises_with_the_same_agent_after_a_wish_in_a_comment(planner):
+    planner.script(build_answer(), json.dumps({"changed": [build_issue(title="Use a ledger")]}))
+    await planner.split()
+    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(slots=0))
+    runner = AgentRunner(planner.machine.parts, request)
+    running = asyncio.create_task(runner.run())
+
+    planner.lab.comment(PLAN, "/ecos split rather a ledger")
+    await planner.lab.until(lambda: planner.prompts[1:])
+    proposal = await planner.read_reply()
+    runner.stop()
+    await running
+
+    assert "Use a ledger" in proposal
+    assert "rather a ledger" in planner.prompts[1]
+    assert "Keep cards in a table" in planner.prompts[1]
+
+
+@pytest.mark.long
+async def test_planner_outlasts_a_sleep_and_ends_its_draft_when_it_is_stopped(planner):
+    planner.script(then="sleep 100")
+    await planner.ask()
+    serving = asyncio.create_task(planner.serve())
+    await planner.lab.until(lambda: planner.prompts)
+    planner.lab.skip(3_600_000)
+    await planner.lab.until(lambda: planner.account.reading.time)
+    assert planner.is_drafting
+
+    await cancel_and_wait(serving, repeat_seconds=60)
+
+    assert "was stopped" in await planner.read_reply()
+    assert planner.account.reading is None
+
+
+async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner):
+    bot = planner.machine.parts.bot
+    stage = planner.lab.stage
+    await bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
+    await planner.ask()
+    taken = await bot.call(
+        TAKE_READING, TakeReading(planner.board.readings[0].job.name, runs.ProfileLimits())
+    )
+    await bot.call(REPORT_READING, ReportReading(PROFILE, taken.grant.token, 9, 0.5))
+    budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
+    assert budget.find_runner_obstacle("laptop") == "daily_dollars"
+
+    await planner.lab.until(lambda: planner.lab.skip(6_000) or not planner.account.reading)
+
+    assert "was stopped" in await planner.read_reply()
+    assert (planner.account.today.time, planner.account.today.cost) == (9_000, 500_000)
+
+
+@pytest.mark.long
+async def test_draft_that_no_runner_takes_says_so(planner):
+    await planner.ask()
+    await planner.lab.until(lambda: planner.lab.skip(6_000) or not planner.is_drafting)
+    assert "nothing started the agent" in await planner.read_reply()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_local", [True, False])
+async def test_split_command_runs_the_agent_with_the_neighbours_of_the_file(tmp_path, is_local):
+    async with open_planner(tmp_path, text="") as planner:
+        for name, text in {"tasks.md": PLAN_TEXT, "spec.md": "Keep the grace_period."}.items():
+            (planner.records / name).write_text(text, "utf-8")
+            if not is_local:
+                planner.write_file("api", f"specs/{name}", text)
+        leak = build_issue("N2", "Show the rest", "Print grace_period.", repository="web")
+        planner.script(*[build_answer(build_issue(), leak)] * 2)
+        profiles = tmp_path / "config/ecos/profiles.yml"
+        profiles.parent.mkdir(parents=True)
+        profiles.write_text(
+            json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8"
+        )
+        file = str(planner.records / "tasks.md") if is_local else "api:specs/tasks.md"
+        command = ("split", file, "--repository", "api", "--yes", "--agent")
+        variables = {
+            "XDG_CONFIG_HOME": str(tmp_path / "config"),
+            "XDG_STATE_HOME": str(tmp_path / "state"),
+        }
+
+        async with planner.lab.command(*command, "mien", **variables) as running:
+            _, refusal = await running
+        assert "mien" in refusal
+        assert not planner.lab.stage.world.store.issues
+        async with planner.lab.command(*command, "mine", **variables) as running:
+            exit_code, output = await running
+
+        print(output)
+        assert exit_code == 0
+        assert "Keep cards in a table" in output
+        assert (planner.records / "folder0/ecos-input/spec.md").is_file()
+        assert "grace_period" not in await planner.read_reply()
