@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.cli.plans import drafting
+from bot.cli.plans import draft_progress, drafting
 from bot.errors import Outage
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
@@ -49,7 +49,9 @@ async def test_draft_timeout_without_queued_job_reports_no_progress_not_missing_
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No job waits, and no report comes."""
-    monkeypatch.setattr(drafting, "NO_PROGRESS_TIMEOUT_SECONDS", drafting.POLL_INTERVAL_SECONDS)
+    monkeypatch.setattr(
+        draft_progress, "NO_PROGRESS_TIMEOUT_SECONDS", drafting.POLL_INTERVAL_SECONDS
+    )
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life):
         with pytest.raises(Outage, match="has made no progress"):
             await asyncio.to_thread(

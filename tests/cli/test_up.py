@@ -8,6 +8,7 @@ from bot.cli.up import browser
 from bot.cli.up.data_folder import choose_data_folder
 from bot.cli.up.model import decide_code_access, parse_model_choice
 from bot.cli.up.needs import NeedsTracker
+from bot.cli.up.preparation import choose_planner_setting
 from bot.config.crews import collect_model_secrets, read_crew_settings
 from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
@@ -115,3 +116,21 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
         announced += tracker.describe_new_needs(view(harness), harness.collect_live_facts(), read)
 
     assert {line.rpartition("/")[2] for line in announced} == {"30"}
+
+
+@pytest.mark.parametrize(
+    ("settings", "agent", "may_ask", "planner"),
+    [
+        ({}, "kilo", True, "kilo"),
+        ({"ECOS_LLM": "extractive"}, "kilo", True, "kilo"),
+        ({}, "kilo", False, None),
+        ({"ECOS_AGENT": "kilo"}, "kilo", True, None),
+        ({"ECOS_LLM": "openai/mine"}, "kilo", True, None),
+        ({"ECOS_PLANNER": "none"}, "kilo", True, None),
+        ({"ECOS_AGENT": "kilo", "ECOS_PLANNER": "kilo"}, "none", True, ""),
+    ],
+)
+def test_agent_becomes_the_planner_only_if_a_person_without_a_model_picks_it(
+    settings, agent, may_ask, planner
+):
+    assert choose_planner_setting(settings, agent, may_ask=may_ask) == planner

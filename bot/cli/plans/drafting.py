@@ -32,11 +32,13 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
+from bot.config.variables import NO_AGENT
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.inbounds import CrewReported
 from bot.features.drafts.messages import DraftingConfirmed
 from bot.features.drafts.research.bibliography import TEXTS
 from bot.features.drafts.research.references import find_references, find_unparsed_entries
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import explain_crew_fault, has_checkboxes
 from bot.features.split.texts import TEXTS as SPLIT_TEXTS
 from bot.features.split.texts import EmptyPlanClosed
@@ -55,10 +57,8 @@ from bot.state.repo_settings import list_masters_in_order
 from bot.state.views import get_issue_ref
 from bot.text.escape import quote_as_code
 from bot.text.section import find_section, strip_sections
-from bot.vocabulary import Language
+from bot.vocabulary import DraftId, Language
 
-NO_PROGRESS_TIMEOUT_SECONDS = 600
-"""The waiting fails if a draft makes no progress for this long."""
 POLL_INTERVAL_SECONDS = 0.25
 NO_WORKER_TIMEOUT_SECONDS = 2
 """The waiting ends if no worker takes the draft's job for this long."""
@@ -116,7 +116,15 @@ def request_draft(
         return reply
     if not wants_json():
         show_markdown(reply["message"])
-    print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
+    if words[0] == "split" and (profile := _find_chosen_agent(environment, draft)):
+        from bot.cli.plans.planning_agent import run_planning_agent  # noqa: PLC0415 it takes long
+
+        print_safe_text(f"{profile} plans. Ctrl-C stops it.", err=True)
+        run_planning_agent(
+            environment, profile, draft, lambda: _find_decision(environment, f"crew:{draft}:report")
+        )
+    else:
+        print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
     if (report := _wait_for_draft_report(environment, draft, needs_worker=True)) is None:
         no_worker_message = (
@@ -149,6 +157,13 @@ def request_draft(
     if isinstance(report[0], CrewReported):
         reply = _add_model_failure(report[0], reply)
     return {**reply, "ok": not any(message.failed for message in messages)}
+
+
+def _find_chosen_agent(environment: Mapping[str, str], name: str) -> str:
+    """Return the profile that ``--agent`` chose for a draft or for the one that it revises, or an empty text."""
+    with open_ledger_view(environment) as ledger:
+        draft = OPEN_DRAFTS.of(ledger.state).get(DraftId(name))
+    return draft.agent if draft and draft.agent != NO_AGENT else ""
 
 
 def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandReply:
@@ -234,7 +249,7 @@ def _wait_for_draft_report(
     operator_environment = with_long_deadline({**environment, "ECOS_TOKEN": ""})
     idle_seconds = 0.0
     progress = DraftProgress(environment, draft)
-    while progress.seconds_without_change < NO_PROGRESS_TIMEOUT_SECONDS:
+    while True:
         if report := _find_decision(environment, f"crew:{draft}:report"):
             return report
         fetch_readiness_checks(environment)  # raises if the bot has ended
@@ -247,10 +262,7 @@ def _wait_for_draft_report(
             return None
         time.sleep(POLL_INTERVAL_SECONDS)
         progress.record_wait(POLL_INTERVAL_SECONDS)
-    raise Outage(
-        f"draft {draft} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes: "
-        f"`ecos why {draft}` and `ecos jobs` tell more"
-    )
+        progress.raise_if_stuck()
 
 
 def _describe_outcome(outcome: BibliographyCheckOutcome, draft: str) -> str:

@@ -10,6 +10,7 @@ from bot.cli.plans.file_argument import is_file_argument
 from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
+from bot.config.variables import NO_AGENT
 from bot.errors import UserMistake
 from bot.features.plan_files.arguments import split_repository_names
 from bot.record.policy import AGENT_NAME_PATTERN
@@ -51,6 +52,10 @@ def run_split(
     options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes)
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
+    if options.agent not in ("", NO_AGENT):
+        from bot.cli.plans.planning_agent import check_planning_agent  # noqa: PLC0415 it takes long
+
+        check_planning_agent(environment, options.agent)
     is_one_word = len(words[0].split()) == 1
     if not is_one_word and (repositories or not _names_item(environment, words)):
         split = split_sentence if is_sentence_argument(words[0]) else split_file

@@ -3,7 +3,7 @@
 It first says what would be written, and asks for confirmation.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from bot.cli.client.checkout import find_github_host
@@ -12,9 +12,11 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
+from bot.config.variables import PLANNER_VARIABLE
 from bot.errors import UserMistake
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.operations import PREVIEW, WRITE
+from bot.features.split.planner_choice import choose_planning_profile
 from bot.system.terminal import get_program_name, shell_join
 
 
@@ -48,7 +50,9 @@ def split_file(
     file = parse_file_argument(words[0], repository, find_github_host(environment))
     file = replace(file, agent=options.agent)
     preview = call_as_operator(environment, PREVIEW, file)
+    keep_neighbours = _read_neighbours(environment, words[0], file)
     if preview.issue and not preview.is_changed:
+        keep_neighbours(preview.issue)
         retry_command = shell_join(
             (get_program_name(), "split", preview.issue, *words[1:], *options.agent_words)
         )
@@ -62,11 +66,26 @@ def split_file(
     if not options.yes:
         require_confirmation("Go on?", "written")
     item = call_as_operator(environment, WRITE, FileConfirmed(file, preview))
+    keep_neighbours(item)
     print_safe_text(f"{item} is the file's master issue.", err=True)
     if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
     return request_split(
         environment, item, words[1:], options, source="the file's text", if_empty=if_empty
     )
+
+
+def _read_neighbours(
+    environment: Mapping[str, str], argument: str, file: FileNamed
+) -> Callable[[str], None]:
+    """Read the neighbours of a local file if an agent plans. Return a function that keeps them for a master issue."""
+    if not (
+        file.local and choose_planning_profile(environment.get(PLANNER_VARIABLE, ""), file.agent)
+    ):
+        return lambda _: None
+    from bot.cli.plans import local_neighbours  # noqa: PLC0415 it takes long
+
+    neighbours = local_neighbours.collect_neighbours(argument, file.home)
+    return lambda item: local_neighbours.keep_neighbours(environment, item, neighbours)
 
 
 def request_split(

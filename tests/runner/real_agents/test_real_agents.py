@@ -3,9 +3,11 @@
 import asyncio
 import json
 import os
+import shlex
 import shutil
 import socket
 from dataclasses import replace
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -23,6 +25,7 @@ from bot.runner.profile_check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+from tests.runner.planning_harness import build_answer, open_planner
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, serve_model
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
 
@@ -207,3 +210,26 @@ async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_toge
         assert lab.files("web")["copy.txt"] == f"{table}\n{index}\n"
         assert lab.files("api").keys() == {"README.md", "work.txt"}
         assert lab.faults() == []
+
+
+@pytest.mark.long
+async def test_kilo_reads_the_code_and_plans_a_split_without_crewai(tmp_path, gateway):
+    assert find_spec("crewai") is None
+    async with open_planner(tmp_path) as planner:
+        planner.write_file("web", "shop.js", "// The house rule is marmalade.\n")
+        set_up_agent(planner.machine, "kilo", gateway.url)
+        gateway.commands = (
+            "cat web/shop.js",
+            f"printf %s {shlex.quote(build_answer())} > ecos-answer.json",
+        )
+
+        proposal = await planner.split()
+
+        assert "Written by the agent" in proposal
+        assert "Keep cards in a table" in proposal
+        sent = json.dumps(gateway.requests)
+        assert "Store the gift cards" in sent
+        assert "marmalade" in sent
+        assert gateway.list_ecos_tools() == set()
+        assert planner.account.today.cost > 0
+        assert (planner.lab.pulls(), planner.lab.faults()) == ({}, [])
