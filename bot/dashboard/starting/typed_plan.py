@@ -21,7 +21,7 @@ from bot.features.split.verify import can_file_issues
 from bot.github.writes.marker import hash_text
 from bot.record.inbound import DashboardCommandSubmitted
 
-TYPED_PLAN_ROUTE = "/actions/split-text"
+TYPED_PLAN_ROUTE = "/actions/new-plan"
 MAX_ROLE_LOOKUPS = 10
 """The most roles that the home page asks GitHub for, to decide whether it shows the box."""
 _NOT_WRITTEN_TEXT = message(
