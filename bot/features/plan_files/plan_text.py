@@ -6,7 +6,12 @@ from pathlib import PurePosixPath
 from bot.features.plan_files.arguments import PlanText
 from bot.features.plan_files.defusing import defuse_markdown, defuse_title
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.shortening import cut_to_fit, fits_in_issue, list_outline_lines
+from bot.features.plan_files.shortening import (
+    MAX_PLAN_CHARS,
+    cut_to_fit,
+    fits_in_issue,
+    list_outline_lines,
+)
 from bot.features.split.plan_header import is_plan
 from bot.github.writes.marker import hash_text
 from bot.text.hidden_text import strip_hidden_text, strip_terminal_escapes
@@ -38,7 +43,7 @@ def build_plan_text(path: str, content: str) -> PlanText:
     content = SecretScanner().mask(strip_terminal_escapes(content))
     content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
     text = defuse_markdown(content)
-    if not is_plan(text):
+    if not is_plan(text[:MAX_PLAN_CHARS]):
         raise FileRefused(
             path,
             FileRefusalReason.NO_PLAN,

@@ -203,10 +203,7 @@ class _StepAdder:
         return find_reachable(key, list_needs)
 
     def _move_before_followers(self, key: str) -> None:
-        """Put the step ``key`` before the first issue that waits for it.
-
-        A proposal that is too long loses its last issues, and no issue may stay without its step.
-        """
+        """Put the step ``key`` before the first issue that waits for it."""
         step = next(issue for issue in self._issues if issue.key == key)
         for position, issue in enumerate(self._issues[: self._issues.index(step)]):
             if key in self._find_all_needs(issue.key):

@@ -1,8 +1,9 @@
 """Finds the lines of a plan that earlier splits filed issues for, also after the plan has changed. Pure."""
 
+from collections import Counter
 from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from difflib import SequenceMatcher
+from itertools import takewhile
 
 from bot.crews.proposal import Passage
 from bot.features.split.passages.ranges import collect_line_numbers
@@ -106,36 +107,49 @@ def follow_lines(old_lines: Sequence[str], new_lines: Sequence[str]) -> Iterator
         }
         for lines in (old_lines, new_lines)
     )
-    if old == new:
-        yield from zip(old, new, strict=True)
-        return
-    old_numbers, new_numbers = [*old], [*new]
-    changes = list[tuple[list[int], list[int]]]()
-    for change, *ends in SequenceMatcher(None, [*old.values()], [*new.values()]).get_opcodes():
-        before, after = old_numbers[slice(*ends[:2])], new_numbers[slice(*ends[2:])]
-        if change == "equal":
-            yield from zip(before, after, strict=True)
-        else:
-            changes.append((before, after))
-    added = dict[str, list[int]]()
-    for number in (number for _, after in changes for number in after):
-        added.setdefault(new[number], []).append(number)
-    moves = {
-        number: added[old[number]].pop(0)
-        for before, _ in changes
-        for number in before
-        if added.get(old[number])
+    old_numbers = [*old]
+    new_numbers = [*new]
+    for old_index, new_index in _pair_lines([*old.values()], [*new.values()]).items():
+        yield old_numbers[old_index], new_numbers[new_index]
+
+
+def _pair_lines(old: Sequence[str], new: Sequence[str]) -> dict[int, int]:
+    """Pair the indices of the lines that each text has once, and look for each other line beside its neighbour.
+
+    ``difflib`` takes quadratic time on code, whose lines repeat.
+    """
+    old_counts = Counter(old)
+    new_counts = Counter(new)
+    unique = {
+        line: index for index, line in enumerate(new) if old_counts[line] == new_counts[line] == 1
     }
-    yield from moves.items()
-    taken = {*moves.values()}
-    for before, after in changes:
-        free = [number for number in after if number not in taken]
-        for number in (number for number in before if number not in moves):
-            scores = {
-                other: SequenceMatcher(None, old[number].split(), new[other].split()).quick_ratio()
-                for other in free[:MAX_COMPARED_LINES]
-            }
-            best = max(scores, key=scores.__getitem__, default=None)
-            if best is not None and scores[best] >= MIN_REWORDING_SIMILARITY:
-                free.remove(best)
-                yield number, best
+    pairs = {index: unique[line] for index, line in enumerate(old) if line in unique}
+    free = {*range(len(new))} - {*pairs.values()}
+    for step in (1, -1):
+        for index in range(len(old))[::step]:
+            if index not in pairs and index - step in pairs:
+                beside = pairs[index - step] + step
+                if beside in free and new[beside] == old[index]:
+                    pairs[index] = beside
+                    free.remove(beside)
+    start = 0
+    for index, line in enumerate(old):
+        nearby = takewhile(free.__contains__, range(start, start + MAX_COMPARED_LINES))
+        if index not in pairs and (best := _find_closest(line, new, [*nearby])) is not None:
+            pairs[index] = best
+            free.remove(best)
+        start = pairs.get(index, start - 1) + 1
+    return pairs
+
+
+def _find_closest(line: str, lines: Sequence[str], indices: Sequence[int]) -> int | None:
+    """Return the first of ``indices`` at which ``lines`` has ``line``, or else its closest rewording, if any."""
+    words = {*line.split()}
+    scores = dict[int, float]()
+    for index in indices:
+        if lines[index] == line:
+            return index
+        other_words = {*lines[index].split()}
+        scores[index] = 2 * len(words & other_words) / (len(words) + len(other_words))
+    best = max(scores, key=scores.__getitem__, default=None)
+    return best if best is not None and scores[best] >= MIN_REWORDING_SIMILARITY else None
