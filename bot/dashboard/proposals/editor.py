@@ -8,9 +8,9 @@ from bot.dashboard.markdown import render_markdown
 from bot.dashboard.proposals.typed_input import TypedInput, separate_questions
 from bot.features.split import comment
 from bot.features.split.editing import YES, list_editable_issues, read_fields
+from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.texts import SplitMistake, render_split_problem
-from bot.features.split.verify import list_destination_repos, resolve_repository_name
 from bot.orchestrator.say.audience import Audience
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, RepoId

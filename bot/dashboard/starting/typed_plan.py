@@ -17,7 +17,7 @@ from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview, split
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.typed import prepare_typed_plan
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
-from bot.features.split.verify import can_file_issues
+from bot.features.split.names import can_file_issues
 from bot.github.writes.marker import hash_text
 from bot.record.inbound import DashboardCommandSubmitted
 

@@ -5,8 +5,8 @@ from collections.abc import Collection, Sequence
 from bot.features.plan_files.arguments import TypedPlan
 from bot.features.plan_files.master_issue import MAX_REPOSITORY_NAME_CHARS
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.split.names import can_file_issues, may_file_for_plan
 from bot.features.split.repositories import find_named_repositories, find_repository_words
-from bot.features.split.verify import can_file_issues, may_file_for_plan
 from bot.frozen import dataclass
 from bot.state.model import State
 from bot.state.visibility import may_readers_know

@@ -18,16 +18,13 @@ from bot.features.split.facts import (
     SplitPart,
     hide_local_login,
 )
+from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.lookups import find_filed_lines
+from bot.features.split.names import resolve_item_name
 from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.split.texts import SplitMistake, SplitRefused
-from bot.features.split.verify import (
-    ProposalFlaw,
-    ProposalProblem,
-    resolve_item_name,
-    verify_proposal,
-)
+from bot.features.split.verify import verify_proposal
 from bot.github import reader
 from bot.github.objects import GitHubRepository
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR

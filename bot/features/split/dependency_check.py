@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 
 from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
-from bot.features.split.verify import resolve_item_name
+from bot.features.split.names import resolve_item_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.record.text import Span

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, Passage, Verdict
 from bot.features.drafts.proposal_check import find_text_flaw
+from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.texts import TEXTS, render_split_problem
-from bot.features.split.verify import ProposalFlaw, ProposalProblem
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.text.escape import quote_as_code

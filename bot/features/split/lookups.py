@@ -34,9 +34,15 @@ from bot.features.split.code.readings import FileLookupRecords
 from bot.features.split.code.tools import CodeTools
 from bot.features.split.dependency_check import advise_on_dependencies
 from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
+from bot.features.split.flaws import ProposalFlaw, ProposalProblem
+from bot.features.split.names import (
+    list_destination_repos,
+    resolve_item_name,
+    resolve_repository_name,
+)
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import ProposalFlaw, ProposalProblem, VerifiedProposal
+from bot.features.split.verify import VerifiedProposal
 from bot.github import reader
 from bot.github.files.tree import FileTree
 from bot.github.port import Call
@@ -360,9 +366,7 @@ class SplitLookups(TextTrustChecker):
         trees = {}
         for name in sorted(paths.list_repositories_with_paths(proposal)):
             repo = (
-                verify.resolve_repository_name(name, self._build_audience())
-                if name
-                else self._plan.repo
+                resolve_repository_name(name, self._build_audience()) if name else self._plan.repo
             )
             if repo is not None and (tree := await self._list_files(repo)):
                 trees[name] = tree
@@ -445,7 +449,7 @@ class SplitLookups(TextTrustChecker):
 
     async def _look_up_item(self, name: str) -> object:
         """Answer the item tool with the item called ``name``, and the names of its blockers, parents and work."""
-        item = verify.resolve_item_name(name, self._build_audience())
+        item = resolve_item_name(name, self._build_audience())
         row = await self._describe_item(item) if item else None
         if item is None or row is None:
             return {"error": "There is no such item that you may read. Write it as repository#12."}
@@ -565,7 +569,7 @@ class SplitLookups(TextTrustChecker):
         state = self.state
         work_repos = {item.repo for item in list_linked_work(self._plan, state)}
         return sorted(
-            {*verify.list_destination_repos(self._plan, self._build_audience())}
+            {*list_destination_repos(self._plan, self._build_audience())}
             - self._repos_without_issues,
             key=lambda repo: (
                 repo != self._plan.repo,

@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Iterator
 from functools import partial
 
-from bot.features.split.verify import resolve_repository_name
+from bot.features.split.names import resolve_repository_name
 from bot.orchestrator.say.audience import Audience
 from bot.text.lazy_pattern import compile_lazily
 from bot.vocabulary import IssueId, RepoId

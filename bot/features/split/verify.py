@@ -9,7 +9,6 @@ import re
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from enum import StrEnum
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import (
@@ -24,33 +23,28 @@ from bot.crews.proposal import (
     ProposedIssue,
     Verdict,
 )
+from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs, list_absent_needs
+from bot.features.split.names import (
+    list_destination_repos,
+    resolve_item_name,
+    resolve_repository_name,
+)
 from bot.features.split.passages.ranges import is_in_plan, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.text_check import TextChecker, join_quotable_texts
 from bot.features.split.wording import (
-    contains_whole_words,
     do_titles_differ_in_meaning,
-    find_downloaded_urls,
-    find_urls,
     normalize_to_words,
-    read_rendered_markdown,
 )
-from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
-from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.agents import get_configured_profiles
-from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.text.bot_address import is_addressed_to_bot
-from bot.text.hidden_text import strip_invisible_characters
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import ItemMention, find_line_mentions, parse_single_item_reference
 from bot.text.plain import sanitize_quotation, to_plain_line
-from bot.text.relations import GrammarSettings
 from bot.text.skills import normalize_skill_name
 from bot.text.tfidf import TfidfIndex, count_terms
-from bot.vocabulary import FactId, IssueId, RepoId, RepoName
+from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.plan import compute_progress
@@ -66,52 +60,7 @@ MIN_QUOTE_CHARS = 12
 
 _ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?")
 _SKILL = compile_lazily(r"\w[\w+#.-]{0,29}")
-_MENTION = compile_lazily(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
-_ITEM_REFERENCE = compile_lazily(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
 _LIST_ITEM = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
-_REPOSITORY_WORD = r"(?:repo|repository|dépôt)"
-
-
-class ProposalFlaw(StrEnum):
-    """The kind of problem that a proposed issue, or a line that no issue covers, can have."""
-
-    MALFORMED = "malformed"
-    """The issue's key is invalid or taken, its title is empty, or a skill is not one word."""
-    TOO_LONG = "too-long"
-    """The issue's title or body is too long, or it has too many skills or dependencies."""
-    TOO_MANY = "too-many"
-    REPOSITORY = "repository"
-    """The issue's repository is not among those of :func:`list_destination_repos`."""
-    UNKNOWN_ITEM = "unknown-item"
-    CYCLE = "cycle"
-    DUPLICATE = "duplicate"
-    NO_QUOTE = "no-quote"
-    NO_CRITERIA = "no-criteria"
-    MENTION = "mention"
-    COMMAND = "command"
-    MARKUP = "markup"
-    """The issue has HTML, an image, or anything else that a reader would not see."""
-    ADDRESS = "address"
-    """The issue has a link or URL that the plan does not have.
-
-    In code, only a URL that a command fetches from another machine counts.
-    """
-    HIDDEN_NAME = "hidden-name"
-    PRIVATE_CODE = "private-code"
-    UNCOVERED = "uncovered"
-    PASSAGES = "passages"
-    """The issue names a passage that the plan does not have."""
-
-
-@dataclass(frozen=True, slots=True)
-class ProposalProblem:
-    """A flaw that was found in a proposal. It contains no words of a model."""
-
-    key: str
-    """The key of the issue, if that key is valid, or the id of an uncovered line."""
-    flaw: ProposalFlaw
-    item: IssueId | None = None
-    """The existing item that the issue repeats, or that would wait for it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,87 +193,10 @@ def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> 
     return remaining
 
 
-def list_destination_repos(plan: IssueId, audience: Audience) -> list[RepoId]:
-    """List the repositories in which ecos can file issues for ``plan``.
-
-    The plan's readers must be allowed to see such a repository, and its readers must be allowed to see the
-    plan.
-    """
-    state = audience.state
-    return [
-        repo
-        for repo in state.repositories
-        if audience.can_name_repo(repo) and may_file_for_plan(repo, plan.repo, state)
-    ]
-
-
-def may_file_for_plan(repo: RepoId, plan_repo: RepoId, state: State) -> bool:
-    """Return whether ``repo`` may get issues of a plan in ``plan_repo``."""
-    return (
-        can_file_issues(repo, state)
-        and may_readers_know(state, repo, plan_repo)
-        and may_readers_know(state, plan_repo, repo)
-    )
-
-
-def can_file_issues(repo: RepoId, state: State) -> bool:
-    """Return whether ecos is installed in ``repo``, reaches it, and it is not archived."""
-    repository = state.repositories[repo]
-    return repository.installation is not None and not (
-        repository.snapshot.archived or state.is_inaccessible(repository)
-    )
-
-
-def join_quotable_texts(brief: Brief) -> str:
-    """Join the texts that an issue may quote and repeat: the plan, a wish, and the proposal that the wish revises."""
-    texts = [brief.title, brief.text]
-    if brief.wish:
-        texts.append(brief.wish.words)
-        if brief.wish.earlier:
-            for issue in brief.wish.earlier.issues:
-                texts += (issue.title, issue.body, issue.quote)
-    return "\n".join(texts)
-
-
 def list_roster_skills(audience: Audience) -> list[str]:
     """List the skills that somebody on the roster has."""
     profiles = get_configured_profiles(audience.state).values()
     return sorted({skill for profile in profiles for skill, _ in profile.skills})
-
-
-def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | None:
-    """Return the repository that ``written_name`` means, or None if there is none or the readers may not see it."""
-    owner, _, name = written_name.strip().rpartition("/")
-    names = name_lookup.build_name_resolver(audience.where, audience.state)
-    full_name = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
-    repository = audience.state.resolve_repository_name(full_name) if full_name else None
-    return (
-        repository.snapshot.id
-        if repository and audience.can_name_repo(repository.snapshot.id)
-        else None
-    )
-
-
-def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
-    """Return the item that ``written_name`` means, or None if there is none or the readers may not see it."""
-    mention = parse_single_item_reference(written_name.strip(), 0, _get_mention_grammar(audience))
-    return _resolve_mention(mention, audience) if mention else None
-
-
-def _resolve_mention(mention: ItemMention, audience: Audience) -> IssueId | None:
-    """Return the item that ``mention`` means, or None if it is unknown or the readers may not see it."""
-    target = name_lookup.look_up_mention(mention, audience.where, audience.state)
-    is_visible = (
-        target is not None
-        and target[1] in audience.state.items
-        and audience.can_see_item(target[1])
-    )
-    return target[1] if target and is_visible else None
-
-
-def _get_mention_grammar(audience: Audience) -> GrammarSettings:
-    assert audience.state.app is not None, "no draft is made before ecos knows its account"
-    return name_lookup.get_thread_grammar(audience.state, audience.state.app, audience.where)
 
 
 class _ProposalVerifier:
@@ -338,7 +210,9 @@ class _ProposalVerifier:
         by_model: bool,
         findings: LookupFindings,
     ) -> None:
-        self._quotes_private_code = findings.quotes_private_code
+        self._text_checker = TextChecker(
+            brief, audience, findings.quotes_private_code, by_model=by_model
+        )
         self._brief = brief
         self._audience = audience
         self._by_model = by_model
@@ -348,8 +222,7 @@ class _ProposalVerifier:
             *list_destination_repos(brief.target, audience)
         } - findings.repos_without_issues
         self._plan_lines = read_whole_plan(brief.target, audience).lines
-        self._quotable_text = join_quotable_texts(brief)
-        self._quotable_words = normalize_to_words(self._quotable_text)
+        self._quotable_words = normalize_to_words(join_quotable_texts(brief))
 
     def find_problems(self, issue: ProposedIssue) -> Iterator[ProposalProblem]:
         """Yield the problems of one proposed issue: the flaws of its fields and texts, and the needs that it
@@ -470,7 +343,7 @@ class _ProposalVerifier:
     def sanitize_reason(self, reason: str) -> str:
         """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
         line = to_plain_line(reason, MAX_QUOTE_LENGTH)
-        return "" if any(self._find_text_flaws(line, self._audience)) else line
+        return "" if any(self._text_checker.find_flaws(line, self._audience)) else line
 
     def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
         """Yield a problem for each of ``issues`` whose title repeats other work.
@@ -557,7 +430,7 @@ class _ProposalVerifier:
                 self._state, destination_audience.words, destination_audience.pages, repository
             )
         for text in (issue.title, issue.body, *issue.skills):
-            yield from self._find_text_flaws(text, destination_audience)
+            yield from self._text_checker.find_flaws(text, destination_audience)
 
     def _is_quote_from_plan(self, quote: str) -> bool:
         """Return whether ``quote`` is a long enough passage of the quotable texts, or a whole open line of the plan."""
@@ -565,100 +438,6 @@ class _ProposalVerifier:
         if len(words) >= MIN_QUOTE_CHARS and words in self._quotable_words:
             return True
         return any(words == normalize_to_words(line.words) for line in self._brief.theory)
-
-    def _find_text_flaws(self, text: str, destination_audience: Audience) -> Iterator[ProposalFlaw]:
-        """Yield the flaws of one text of an issue, such as mentions, commands, unknown links and hidden names.
-
-        ``destination_audience`` is the issue's readers once it is filed.
-        """
-        prose, links, has_hidden_parts = read_rendered_markdown(text)
-        if has_hidden_parts or strip_invisible_characters(text) != text:
-            yield ProposalFlaw.MARKUP
-        if _MENTION.search(prose):
-            yield ProposalFlaw.MENTION
-        slug = self._state.app.slug if self._state.app else "ecos"
-        if any(is_addressed_to_bot(line, slug) for line in f"{text}\n{prose}".splitlines()):
-            yield ProposalFlaw.COMMAND
-        addresses = {*links, *find_urls(prose), *find_downloaded_urls(text)}
-        if self._by_model and not addresses <= find_urls(self._quotable_text):
-            yield ProposalFlaw.ADDRESS
-        if not self._are_references_valid(text, prose, destination_audience):
-            yield ProposalFlaw.UNKNOWN_ITEM
-        if any(
-            self._reveals_hidden_repo(f"{text}\n{prose}", hidden_repo)
-            for hidden_repo in self._list_hidden_repos(destination_audience)
-        ):
-            yield ProposalFlaw.HIDDEN_NAME
-        repos = {
-            self._brief.target.repo,
-            *([destination_audience.where.id] if destination_audience.where else ()),
-        }
-        if any(self._quotes_private_code(text, repo) for repo in repos):
-            yield ProposalFlaw.PRIVATE_CODE
-
-    def _are_references_valid(self, text: str, prose: str, destination_audience: Audience) -> bool:
-        """Return whether each reference in ``text`` means the same known item in the proposal and in the filed issue.
-
-        An unknown reference is allowed if the plan has it too: it may be an upstream item, or a name such as
-        PKCS#11.
-        """
-        grammar = _get_mention_grammar(self._audience)
-        mentions = (
-            sighting.mention
-            for line in parse_markdown(text).lines
-            for sighting in find_line_mentions(line, text, grammar)
-        )
-        cited: dict[str, ItemMention | None] = {
-            text[mention.start : mention.end]: mention for mention in mentions
-        }
-        cited |= {
-            reference: parse_single_item_reference(reference, 0, grammar)
-            for reference in _ITEM_REFERENCE.findall(prose)
-        }
-        for words, mention in cited.items():
-            item = mention and _resolve_mention(mention, self._audience)
-            filed = mention and _resolve_mention(mention, destination_audience)
-            if item != filed or not (
-                item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)
-            ):
-                return False
-        return True
-
-    def _list_hidden_repos(self, destination_audience: Audience) -> Iterator[RepositorySnapshot]:
-        """Yield the repositories that the plan's readers, or the readers of the filed issue, may not know of."""
-        for repo, repository in self._state.repositories.items():
-            if not (
-                self._audience.can_name_repo(repo) and destination_audience.can_name_repo(repo)
-            ):
-                yield repository.snapshot
-
-    def _reveals_hidden_repo(self, text: str, hidden: RepositorySnapshot) -> bool:
-        """Return whether ``text`` gives away the name of the repository ``hidden``.
-
-        A name that the plan has, or that a visible repository has too, reveals nothing.
-        """
-        name = hidden.name.name
-        folded = text.casefold()
-        if name.casefold() not in folded:
-            return False
-        if contains_whole_words(text, re.escape(str(hidden.name))):
-            return not contains_whole_words(self._quotable_text, re.escape(str(hidden.name)))
-        word = re.escape(name)
-        if resolve_repository_name(name, self._audience) not in (
-            None,
-            hidden.id,
-        ) or contains_whole_words(self._quotable_text, word):
-            return False
-        if not name.isalpha():
-            return contains_whole_words(text, word)
-        # It may be an ordinary word, unless it has the name's capitals within a sentence.
-        with_capitals = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
-        as_repository = (
-            rf"`{word}`|{word} ?#[0-9]+|{word} {_REPOSITORY_WORD}|{_REPOSITORY_WORD} {word}"
-        )
-        return contains_whole_words(
-            text, as_repository if name.islower() else f"{as_repository}|{with_capitals}"
-        )
 
 
 def _collect_transitive_needs(key: str, needed_keys: Mapping[str, Sequence[str]]) -> set[str]:

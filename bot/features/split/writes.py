@@ -10,6 +10,7 @@ from typing import Any
 
 from bot.features.split import comment
 from bot.features.split.facts import SPLIT_ISSUES, SPLITS, Split, update_split_part
+from bot.features.split.names import list_destination_repos
 from bot.features.split.origin import (
     digest_plan_entries,
     find_origin_plan,
@@ -20,7 +21,6 @@ from bot.features.split.origin import (
 from bot.features.split.passages.copying import append_passages
 from bot.features.split.passages.whole_plan import read_plan_version
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import list_destination_repos
 from bot.frozen import dataclass
 from bot.github import listing
 from bot.github.objects import Comment, IssueWithLabels, extract_label_names, parse_shape, to_actor

@@ -7,7 +7,7 @@ from bot.features.claims.barriers import list_agent_issues
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.runs.service.requesting import is_plan, list_issues_to_run
 from bot.features.split.comment import parse_proposal
-from bot.features.split.verify import resolve_repository_name
+from bot.features.split.names import resolve_repository_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import IssueId, RepoId

@@ -9,8 +9,8 @@ from urllib.parse import unquote
 from bot.crews.brief import Brief
 from bot.features.split.by_agent.neighbours import select_neighbours
 from bot.features.split.code.files import CodeFetcher
+from bot.features.split.names import resolve_repository_name
 from bot.features.split.repositories import find_named_repositories, list_plan_repositories
-from bot.features.split.verify import resolve_repository_name
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import InputFile, ReadingCheckout

@@ -16,7 +16,7 @@ from bot.features.drafts.table import DraftStage
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.features.split.by_agent import material, prompt
 from bot.features.split.lookups import SplitLookups
-from bot.features.split.verify import list_destination_repos, resolve_repository_name
+from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.reading_board import Reading
 from bot.orchestrator.runtime.scheduler import WakeSignal

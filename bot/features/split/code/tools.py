@@ -8,7 +8,6 @@ from functools import cache, partial
 from bot.crews.brief import Brief
 from bot.crews.proposal import FileQuestion, LookupKind
 from bot.errors import Outage
-from bot.features.split import verify
 from bot.features.split.code import views
 from bot.features.split.code.files import CodeFetcher, RepositoryFiles
 from bot.features.split.code.quotes import (
@@ -18,6 +17,7 @@ from bot.features.split.code.quotes import (
     find_code_fragments,
 )
 from bot.features.split.code.readings import FileLookupRecord
+from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
@@ -94,7 +94,7 @@ class CodeTools:
     async def answer_tool_call(self, lookup: LookupKind, question: FileQuestion) -> ToolAnswer:
         """Answer one of the planner's tool calls about files, and record what it was shown. Raises Outage."""
         repo = self._plan.repo if not question.repository.strip() else None
-        repo = repo or verify.resolve_repository_name(question.repository, self._audience())
+        repo = repo or resolve_repository_name(question.repository, self._audience())
         if repo is None:
             return {**_NO_REPOSITORY_ERROR}
         try:
@@ -156,7 +156,7 @@ class CodeTools:
         earlier_issues = brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ()
         for issue in earlier_issues:
             # A wish may move an issue, with the code that an earlier run has put into it.
-            issue_repo = verify.resolve_repository_name(issue.repository, self._audience())
+            issue_repo = resolve_repository_name(issue.repository, self._audience())
             if issue_repo is not None:
                 seen.append((issue_repo, find_code_fragments(f"{issue.title}\n{issue.body}")))
         plan_texts = (brief.title, drop_code_blocks(brief.text))
@@ -207,7 +207,7 @@ class CodeTools:
     def build_privacy_warning(self, repo: RepoId) -> ToolAnswer:
         """Return the part of an answer that tells the planner in which repositories it must not quote ``repo``."""
         audience = self._audience()
-        destinations = verify.list_destination_repos(self._plan, audience)
+        destinations = list_destination_repos(self._plan, audience)
         forbidden_repos = [
             destination
             for destination in destinations

@@ -6,8 +6,8 @@ from bot.features.split import comment
 from bot.features.split.dependencies.new_issues import list_existing_blockers
 from bot.features.split.dependency_check import DependencyCheck
 from bot.features.split.facts import NewDependency, SplitPart
+from bot.features.split.names import resolve_item_name
 from bot.features.split.texts import SplitMistake
-from bot.features.split.verify import resolve_item_name
 from bot.frozen import dataclass, replace
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import IssueId

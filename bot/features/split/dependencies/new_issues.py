@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from bot.features.split import comment
 from bot.features.split.dependency_check import DependencyCheck
-from bot.features.split.verify import resolve_item_name, resolve_repository_name
+from bot.features.split.names import resolve_item_name, resolve_repository_name
 from bot.features.split.without_model.line_splitter import LineSplitter
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link

@@ -14,8 +14,9 @@ from bot.features.split.dependencies.new_issues import (
 )
 from bot.features.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.split.left_out import render_as_code
+from bot.features.split.names import resolve_item_name
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import VerifiedProposal, resolve_item_name
+from bot.features.split.verify import VerifiedProposal
 from bot.features.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind

@@ -8,13 +8,13 @@ from itertools import product
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, MAX_PROPOSED_ISSUES, ProposedIssue
 from bot.features.split.left_out import render_as_code
-from bot.features.split.texts import TEXTS
-from bot.features.split.verify import (
-    MAX_NEEDS_PER_ISSUE,
+from bot.features.split.names import (
     list_destination_repos,
     resolve_item_name,
     resolve_repository_name,
 )
+from bot.features.split.texts import TEXTS
+from bot.features.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.split.without_model.titles import render_inert_line, render_title
 from bot.frozen import dataclass
