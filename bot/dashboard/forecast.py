@@ -206,7 +206,7 @@ def count_progress_on_days(
     """
     plan_progress = compute_progress(master, audience.work)
     pieces = (piece.items for piece in plan_progress.pieces if piece.items)
-    tasks = plan_progress.tasks_without_issue
+    tasks = plan_progress.counted_tasks
     history = _build_history(pieces, audience)
     ticked = sum(bool(task.ticked) for task in tasks)
     counts = ((end, *history.count_progress_at(end // DAY)) for end in ends)

@@ -25,6 +25,11 @@ class Piece:
     entry: PlanEntry | None = None
     """The plan's entry for this piece, or None if the piece is only a linked item."""
 
+    @property
+    def is_checkbox(self) -> bool:
+        """Whether the piece is only a checkbox, which names no item, not even a missing one."""
+        return self.entry is not None and not self.items and not self.entry.unresolved
+
 
 @dataclass(frozen=True, slots=True)
 class PlanProgress:
@@ -33,6 +38,22 @@ class PlanProgress:
     pieces: tuple[Piece, ...]
     criteria: tuple[PlanEntry, ...] = ()
     """The checkboxes that say when the work is finished. They do not count as pieces."""
+    has_sub_issues: bool = False
+    """Whether an issue that is not dropped has a "part of" link to the plan."""
+    uncounted_tasks: tuple[PlanEntry, ...] = ()
+    """The checkboxes that match none of the plan's sub-issues.
+
+    They often describe the same work in other words, so they are no pieces. An open one keeps the plan open.
+    """
+
+    @property
+    def ticked_uncounted_tasks(self) -> list[PlanEntry]:
+        return [task for task in self.uncounted_tasks if task.ticked]
+
+    @property
+    def open_count(self) -> int:
+        """The number of open pieces and of unticked checkboxes outside the total."""
+        return self.total - self.done + sum(not task.ticked for task in self.uncounted_tasks)
 
     @property
     def ticked_criteria_count(self) -> int:
@@ -65,6 +86,11 @@ class PlanProgress:
 
     @property
     def tasks_without_issue(self) -> list[PlanEntry]:
+        """The plan's entries that have no issue or pull request, whether or not they are in the total."""
+        return [*self.counted_tasks, *self.uncounted_tasks]
+
+    @property
+    def counted_tasks(self) -> list[PlanEntry]:
         """The plan's entries that are pieces of work but have no issue or pull request."""
         return [piece.entry for piece in self.pieces if piece.entry and not piece.items]
 
@@ -123,7 +149,24 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
         if original != item and original_counts[original] > 1:
             pieces.append(Piece((item,), Status.DROPPED))
     stored_entries = PLAN_ENTRIES.of(work.state).get(plan)
-    return PlanProgress(tuple(pieces), stored_entries.criteria if stored_entries else ())
+    criteria = stored_entries.criteria if stored_entries else ()
+    if not _has_sub_issues(plan, work):
+        return PlanProgress(tuple(pieces), criteria)
+    return PlanProgress(
+        pieces=tuple(piece for piece in pieces if not piece.is_checkbox),
+        criteria=criteria,
+        has_sub_issues=True,
+        uncounted_tasks=tuple(piece.entry for piece in pieces if piece.entry and piece.is_checkbox),
+    )
+
+
+def _has_sub_issues(plan: IssueId, work: WorkModel) -> bool:
+    return any(
+        part in work.state.items
+        and not is_pull_request(part, work)
+        and work.get_final_status(part) is not Status.DROPPED
+        for part in work.get_neighbours(plan).parts
+    )
 
 
 def _find_pulls_that_solve_issues(
@@ -236,7 +279,7 @@ def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId,
 def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``plan`` is still open although it has work, all of that work is done, and nothing blocks it."""
     plan_progress = compute_progress(plan, work)
-    is_finished = work.is_open(plan) and 0 < plan_progress.total == plan_progress.done
+    is_finished = work.is_open(plan) and plan_progress.total > 0 and not plan_progress.open_count
     if (
         not is_finished
         or work.is_blocked(plan)

@@ -143,7 +143,7 @@ def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     )
     assert Visitor(harness, "anna").json("/")["masters"][0]["forecast"]["record"] == said.record
     weeks = [(week.done, week.total) for week in count_weekly_progress(master, audience, 5)]
-    assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
+    assert weeks == [(0, 7), (2, 7), (3, 7), (4, 7), (5, 6)]
     outsider = replace(audience, state=filter_visible_state(harness.state, {master.repo}))
     assert forecast_completion(master, outsider).details == ("Tasks without an issue: 1.",)
 

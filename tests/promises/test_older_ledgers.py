@@ -207,4 +207,4 @@ async def test_status_shows_plan_progress_from_old_ledger_before_upgrade(data: P
     environment = {"ECOS_DATA_DIR": str(data)}
 
     assert (await ecos(environment, "log", "verify"))[:2] == (0, "3545 entries, all intact\n")
-    assert "2 of 8 done" in (await ecos(environment, "status", "WAZAA#29"))[1]
+    assert "2 of 7 done" in (await ecos(environment, "status", "WAZAA#29"))[1]

@@ -63,6 +63,10 @@ def show_review(review: Json) -> None:
             print_safe_text(f"    {issue['turn']['words']}")
     for line in review["lines_without_issue"]:
         print_safe_text(f"  {line}: no issue yet")
+    if review["uncounted"]:
+        print_safe_text(
+            f"\nCheckboxes outside the total: {review['uncounted_ticked']} of {review['uncounted']} ticked"
+        )
 
 
 def _describe_unchanged_issue(issue: Json) -> Iterator[str]:

@@ -262,7 +262,9 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> Any:
             "done": plan_progress.done,
             "total": plan_progress.total,
             "dropped": plan_progress.dropped,
-        }
+        },
+        "uncounted": len(plan_progress.uncounted_tasks),
+        "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
     }
     return (
         _add_referenced_texts(to_json_value(row), ledger)

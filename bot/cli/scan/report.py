@@ -126,6 +126,9 @@ class PlanReport:
         """Return the plan ``item`` with its work, grouped by status. An entry of a checklist has only a title."""
         summary = PlanSummary(item, self._audience)
         ticked, unticked = summary.list_task_texts(self._audience)
+        ticked_uncounted = self._audience.get_entry_texts(
+            item, summary.progress.ticked_uncounted_tasks
+        )
         work = {
             "waiting": [self._describe_blocked_item(wait.item) for wait in summary.waits],
             "in_progress": [*map(self._describe_item_in_progress, summary.in_progress)],
@@ -136,6 +139,7 @@ class PlanReport:
                 *self._describe_ended_pieces(summary.list_ended_pieces(Status.DONE)),
                 *({"title": title} for title in ticked),
             ],
+            "uncounted_ticked": [{"title": title} for title in ticked_uncounted],
             "dropped": self._describe_ended_pieces(summary.list_ended_pieces(Status.DROPPED)),
         }
         activity = assess_plan_activity(item, self._audience.work)

@@ -37,7 +37,17 @@ _GROUP_LABELS = (
 _OPEN_GROUP_LABELS = {
     key: words for key, words in _GROUP_LABELS if key in ("waiting", "in_progress", "ready")
 }
-_TABLE_GROUP_ORDER = ("in_progress", "waiting", "ready", "on_hold", "tasks", "done", "dropped")
+_TABLE_GROUP_ORDER = (
+    "in_progress",
+    "waiting",
+    "ready",
+    "on_hold",
+    "tasks",
+    "done",
+    "uncounted_ticked",
+    "dropped",
+)
+_TASK_STATUS_BY_GROUP = {"tasks": "no issue", "done": "done", "uncounted_ticked": "ticked"}
 _FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
@@ -151,7 +161,7 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     open_keys = _TABLE_GROUP_ORDER[: _TABLE_GROUP_ORDER.index("done")]
     has_open_work = any(work[key] for key in open_keys)
     keys = open_keys if has_open_work and not whole else _TABLE_GROUP_ORDER
-    groups = [[_build_work_row(entry, ticked=key == "done") for entry in work[key]] for key in keys]
+    groups = [[_build_work_row(entry, key) for entry in work[key]] for key in keys]
     max_rows = sum(map(len, groups)) if whole else max(10, output.height - 9)
     rows = _select_rows_that_fit(groups, max_rows)
     if rows:
@@ -196,9 +206,9 @@ def _select_rows_that_fit(groups: list[list[Row]], max_rows: int) -> list[Row]:
     ]
 
 
-def _build_work_row(entry: Data, *, ticked: bool) -> Row:
+def _build_work_row(entry: Data, group: str) -> Row:
     if "item" not in entry:
-        return ("done" if ticked else "no issue", "", entry["title"], "")
+        return (_TASK_STATUS_BY_GROUP[group], "", entry["title"], "")
     reasons = _join_reasons(entry).replace("`", "")
     return (entry["status"].replace("_", " "), _build_item_link(entry), entry["title"], reasons)
 
@@ -226,7 +236,11 @@ def _render_roll_up(plan: Data, width: int | None) -> Iterator[Text]:
     yield from _render_plan(plan, width)
     if own_status := _describe_own_status(plan):
         yield Text(f"    {own_status}")
-    for key, label in (*_GROUP_LABELS, ("done", "done")):
+    for key, label in (
+        *_GROUP_LABELS,
+        ("done", "done"),
+        ("uncounted_ticked", "ticked, outside the total"),
+    ):
         if rows := plan["work"][key]:
             yield _render_heading(label.capitalize(), str(len(rows)))
         for entry in rows:
@@ -327,6 +341,10 @@ def _render_progress(plan: Data) -> Text:
     total = plan["total"]
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
     parts += [f"{plan[key]} {label}" for key, label in _GROUP_LABELS if plan[key]]
+    if plan["uncounted"]:
+        parts.append(
+            f"checkboxes outside the total: {plan['uncounted_ticked']} of {plan['uncounted']} ticked"
+        )
     if plan["criteria"]:
         parts.append(f"criteria: {plan['criteria_met']} of {plan['criteria']}")
     if plan["activity"] == PlanLiveness.DORMANT:

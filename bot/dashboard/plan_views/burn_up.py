@@ -61,7 +61,7 @@ def build_burn_up_chart(plan: PlanPresenter) -> PageData | None:
             ]
         ),
         "band": None,
-        "undated": any(task.ticked for task in plan.rollup.progress.tasks_without_issue),
+        "undated": any(task.ticked for task in plan.rollup.progress.counted_tasks),
     }
     if prediction.p50:
         corners = (latest.end, latest.done), (prediction.p50, latest.total), (end, latest.total)

@@ -88,6 +88,7 @@ class PlanContents:
         parts += (
             item for item in self.work.find_child_work_items(whole) if item in self._open_items
         )
+        parts += (PlanTask(whole, task) for task in whole_progress.uncounted_tasks)
         return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
 
     def get_status(self, part: PlanPart) -> Status | None:
@@ -123,6 +124,7 @@ class PlanContents:
                 "item": None,
                 "task": self.get_task_text(part),
                 "status": status and status.value,
+                "uncounted": self.progress[part.of].has_sub_issues and not part.entry.unresolved,
             }
         state = self.work.state
         part_progress = self.progress.get(part)

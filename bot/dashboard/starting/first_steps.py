@@ -38,7 +38,7 @@ def find_first_steps(viewer: Viewer) -> PageData:
     steps: PageData = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
     if has_begun:
         return steps
-    unsplit = (plan for plan in plans if compute_progress(plan, work).list_pieces_with_status(None))
+    unsplit = (plan for plan in plans if compute_progress(plan, work).open_count)
     others = (issue.id for issue in work.open_items_including_hidden if issue.id not in checklists)
     ready = (
         item
@@ -74,7 +74,7 @@ async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[PageData
     return [
         {
             "item": viewer.describe_item(item),
-            "open_entries": len(compute_progress(item, work).list_pieces_with_status(None)),
+            "open_entries": compute_progress(item, work).open_count,
             "buttons": await offer_buttons(viewer, item, has_work_to_run=False),
         }
         for item in items
@@ -87,10 +87,7 @@ def _find_checklists(work: WorkModel) -> Iterator[IssueId]:
     listed = (item for item, entries in PLAN_ENTRIES.of(work.state).items() if not entries.by_bot)
     for item in _list_open_issues_newest_first(listed, work):
         is_apart = item not in work.masters and not work.find_containing_items(item)
-        if (
-            is_apart
-            and len(compute_progress(item, work).list_pieces_with_status(None)) >= MIN_OPEN_ENTRIES
-        ):
+        if is_apart and compute_progress(item, work).open_count >= MIN_OPEN_ENTRIES:
             yield item
 
 

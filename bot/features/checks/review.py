@@ -71,10 +71,13 @@ def describe_review(plan: IssueId, audience: Audience, language: Language, live:
         for issue in missing
         if (question := find_unconfirmed_no_change(issue, audience.state))
     }
+    progress = compute_progress(plan, work)
     return {
         "item": audience.describe_as_json(plan),
-        "done": compute_progress(plan, work).done,
-        "total": compute_progress(plan, work).total,
+        "done": progress.done,
+        "total": progress.total,
+        "uncounted": len(progress.uncounted_tasks),
+        "uncounted_ticked": len(progress.ticked_uncounted_tasks),
         "pull_requests": pulls,
         "harmed_branches": describe_harmful_landings(plan, audience, language),
         "decisions": _list_decisions(pulls),

@@ -95,16 +95,18 @@ class PlanSummary:
             "ready": len(self.ready),
             "on_hold": len(self.on_hold),
             "tasks": sum(map(len, self.open_tasks.values())),
+            "uncounted": len(self.progress.uncounted_tasks),
+            "uncounted_ticked": len(self.progress.ticked_uncounted_tasks),
             "dropped": self.progress.dropped,
             "criteria": len(self.progress.criteria),
             "criteria_met": self.progress.ticked_criteria_count,
         }
 
     def list_task_texts(self, audience: Audience) -> tuple[list[str], list[str]]:
-        """Return the texts of the entries that stand for no item, as two lists: the ticked ones and the
-        unticked ones.
+        """Return the texts of the entries that stand for no item, as two lists: the ticked ones in the total,
+        and all unticked ones.
         """
-        ticked = [task for task in self.progress.tasks_without_issue if task.ticked]
+        ticked = [task for task in self.progress.counted_tasks if task.ticked]
         unticked = (
             audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items()
         )

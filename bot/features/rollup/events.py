@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Collection, Iterator
 
+from bot.frozen import dataclass
 from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
@@ -18,6 +19,23 @@ from bot.work.status import WorkModel
 
 PLAN_PROGRESSED_EVENT = "plan.progressed"
 
+_Sums = dict[str, Counter[RepoId]]
+"""The numbers ``done`` and ``total``, each by repository."""
+
+
+@dataclass(frozen=True, slots=True)
+class _PieceCounts:
+    """The counts of a plan's pieces, for all readers."""
+
+    with_checkboxes: _Sums
+    without_checkboxes: _Sums
+    sub_issue_repos: frozenset[RepoId]
+    """The hidden repositories whose sub-issues take the plan's checkboxes out of the total."""
+
+    def get_sums(self, seen: frozenset[RepoId]) -> _Sums:
+        """Return the counts for a reader who sees the repositories ``seen``."""
+        return self.without_checkboxes if seen & self.sub_issue_repos else self.with_checkboxes
+
 
 def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
     """Yield a progress event for each plan and each repository whose counts in that plan changed.
@@ -27,20 +45,47 @@ def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
     work_change = compute_work_transition(step)
     for item in _find_affected_plans(work_change.items, work_change.after):
         before = _count_pieces_by_repository(item, work_change.before)
-        sums = _count_pieces_by_repository(item, work_change.after)
-        changed_repos = [
-            repo
-            for repo in sorted({*before["total"], *sums["total"]})
-            if any(before[name][repo] != sums[name][repo] for name in sums)
+        after = _count_pieces_by_repository(item, work_change.after)
+        # Checkboxes leave the total once, however many repositories with sub-issues a reader sees. A sum
+        # cannot say that, so readers are grouped by the first such repository that they see.
+        repos = [
+            *sorted(before.sub_issue_repos & after.sub_issue_repos),
+            *sorted(before.sub_issue_repos ^ after.sub_issue_repos),
         ]
-        for position, repo in enumerate(changed_repos):
-            yield Change(
-                PLAN_PROGRESSED_EVENT,
+        for position in range(len(repos) + 1):
+            seen = frozenset(repos[position : position + 1])
+            yield from _list_changes_for_readers(
                 item,
-                through=repo,
-                unless=frozenset(changed_repos[:position]),
-                sums=sums,
+                before.get_sums(seen),
+                after.get_sums(seen),
+                seen=seen,
+                unseen=frozenset(repos[:position]),
             )
+
+
+def _list_changes_for_readers(
+    plan: IssueId,
+    before: _Sums,
+    after: _Sums,
+    *,
+    seen: frozenset[RepoId],
+    unseen: frozenset[RepoId],
+) -> Iterator[Change]:
+    """Yield the progress events for the readers who see all repositories in ``seen`` and none in ``unseen``."""
+    changed_repos = [
+        repo
+        for repo in sorted({*before["total"], *after["total"]} - unseen)
+        if any(before[name][repo] != after[name][repo] for name in after)
+    ]
+    for position, repo in enumerate(changed_repos):
+        yield Change(
+            PLAN_PROGRESSED_EVENT,
+            plan,
+            through=repo,
+            also=seen,
+            unless=unseen.union(changed_repos[:position]),
+            sums=after,
+        )
 
 
 def _find_affected_plans(items: Collection[IssueId], work: WorkModel) -> list[IssueId]:
@@ -54,7 +99,7 @@ def _find_affected_plans(items: Collection[IssueId], work: WorkModel) -> list[Is
     )
 
 
-def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> dict[str, Counter[RepoId]]:
+def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
     """Count the done pieces and all pieces of ``plan`` by repository.
 
     A piece that all readers see counts under its own repository, which may be hidden later. A repository that
@@ -84,12 +129,23 @@ def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> dict[str, Cou
         piece_repo = piece.items[0].repo if piece.items else plan.repo
         done[piece_repo] += piece.end is Status.DONE
         total[piece_repo] += piece.end is not Status.DROPPED
+    checkboxes = PlanProgress(tuple(piece for piece in common_progress.pieces if piece.is_checkbox))
+    sub_issue_repos = set()
     if not are_independent:
         for repo in hidden_repos:
             seen_progress = compute_progress_seeing(repo)
             done[repo] = seen_progress.done - common_progress.done
             total[repo] = seen_progress.total - common_progress.total
-    return {"done": done, "total": total}
+            if checkboxes.total and seen_progress.has_sub_issues:
+                sub_issue_repos.add(repo)
+                done[repo] += checkboxes.done
+                total[repo] += checkboxes.total
+    without_checkboxes = {"done": done.copy(), "total": total.copy()}
+    without_checkboxes["done"][plan.repo] -= checkboxes.done
+    without_checkboxes["total"][plan.repo] -= checkboxes.total
+    return _PieceCounts(
+        {"done": done, "total": total}, without_checkboxes, frozenset(sub_issue_repos)
+    )
 
 
 def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:

@@ -67,8 +67,9 @@ def render_roll_up(
         return proposal
     texts = TEXTS[audience.language]
     ticked = audience.get_entry_texts(
-        item, [task for task in data.progress.tasks_without_issue if task.ticked]
+        item, [task for task in data.progress.counted_tasks if task.ticked]
     )
+    ticked_uncounted = audience.get_entry_texts(item, data.progress.ticked_uncounted_tasks)
     done = data.progress.done
     dropped = data.progress.dropped
     parts = (
@@ -92,6 +93,12 @@ def render_roll_up(
             texts.done(count=done),
             chain(_render_done_rows(data, audience, texts), _render_task_rows(ticked, texts)),
             done,
+            texts,
+        ),
+        _render_collapsed_section(
+            texts.ticked(count=len(ticked_uncounted)),
+            _render_task_rows(ticked_uncounted, texts),
+            len(ticked_uncounted),
             texts,
         ),
         _render_collapsed_section(

@@ -52,7 +52,7 @@ def test_scan_prints_plans_ready_and_blocked_issues_and_next_steps(
 
     assert (told.code, told.err) == (0, "")
     assert "octo/api, octo/lib, octo/web: 15 issues and pull requests, 14 open" in told.out
-    assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 7 done · 2 blocked" in told.out
+    assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 6 done · 2 blocked" in told.out
     assert "https://github.com/octo/lib/issues/1" in told.out.partition("Ready to start")[2]
     assert "  api#3  Endpoint\n    waits for lib#1  " in told.out.partition("Blocked")[2]
     assert "Rights unknown" not in told.out

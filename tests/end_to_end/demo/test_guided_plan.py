@@ -90,5 +90,5 @@ def test_demo_without_git_says_so_and_shows_the_rest(client, terminal, tmp_path)
         roll_up, *_, dashboard = re.findall(r"http://\S+", printed)
 
         assert printed.startswith("No agents work in this demo, because that needs git 2.38")
-        assert "19 of 29 done" in client.get(roll_up).text
+        assert "19 of 28 done" in client.get(roll_up).text
         assert TITLE not in client.get(dashboard).text

@@ -22,7 +22,7 @@ def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard
         assert "ecos status 'WAZAA#29'" in shown.printed
         page, roll_up = shown.opened(plan)
         assert page.endswith("/gerivdb/WAZAA/issues/29")
-        assert "19 of 29 done" in roll_up
+        assert "19 of 28 done" in roll_up
         assert set(re.findall(r"claimed by <code>(\w+)", roll_up)) == {"wazaa", "fluence", "kiva"}
         assert shown.visitor.get(dashboard).text.count("likely by") == 5
         assert "devtools asks:" in shown.visitor.get(dashboard).text

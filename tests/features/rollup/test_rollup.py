@@ -234,6 +234,8 @@ def test_french_rollup_header_puts_each_count_after_its_label() -> None:
         dropped=0,
         criteria=0,
         criteria_met=0,
+        uncounted=0,
+        uncounted_ticked=0,
         **counts,
     )
     assert "en cours : 3 · prêts : 4" in " ".join(head.split())

@@ -176,7 +176,7 @@ class TurnFinder:
         return self._find_split_turn(plan)
 
     def _has_tasks_without_issue(self, plan: IssueId) -> bool:
-        return bool(compute_progress(plan, self.work).list_pieces_with_status(None))
+        return compute_progress(plan, self.work).open_count > 0
 
     def _find_split_turn(self, plan: IssueId) -> Turn:
         """Return the turn at a plan whose work needs issues."""

@@ -1,0 +1,56 @@
+"""Checkboxes that match none of a plan's sub-issues are shown apart, and keep the plan open."""
+
+from bot.lab.sandbox import acts
+from bot.vocabulary import Visibility
+from tests.dashboard.visitor import Visitor
+from tests.messaging.heard import make_user_grant, read_event_lines
+from tests.replica.harness import parse_issue_name
+from tests.work.plans import PLAN, STORE, PlanHarness
+
+TEXT = "- [ ] Store the gift cards\n- [x] Choose a printer\n- [ ] Add a banner to the shop"
+PAGE = "/masters/gerivdb/WAZAA/29"
+
+
+def test_unmatched_checkbox_is_outside_the_total_and_keeps_plan_open_until_ticked():
+    harness = PlanHarness(TEXT, sub_issues=(STORE,))
+    harness.close(STORE)
+    roll_up = harness.read_rollup()
+    assert "1 of 1 done" in roll_up
+    assert "checkboxes outside the total: 1 of 2 ticked" in roll_up
+    assert "**Without an issue**\n\n- Add a banner" in roll_up
+    assert "Ticked, outside the total: 1</summary>\n\n- Choose a printer" in roll_up
+    assert "can be closed" not in roll_up
+
+    visitor = Visitor(harness)
+    expected = {"done": 1, "total": 1, "uncounted": 2, "uncounted_ticked": 1}
+    summary = visitor.json(PAGE)["summary"]
+    assert expected.items() <= summary.items()
+    assert summary["trend"][-1] == {"done": 1, "total": 1}
+    assert expected.items() <= visitor.json("/review/gerivdb/WAZAA/29").items()
+    assert visitor.html(PAGE).count("<span>outside the total</span>") == 2
+
+    harness.rewrite("anna", PLAN, TEXT.replace("[ ] Add", "[x] Add"))
+    assert "can be closed" in harness.read_rollup()
+
+
+def test_checkboxes_count_again_when_the_only_sub_issue_is_dropped():
+    harness = PlanHarness(TEXT, sub_issues=(STORE,))
+    harness.does(acts.CloseIssue, "anna", STORE, False)
+    assert "1 of 2 done" in harness.read_rollup()
+
+
+def test_progress_event_leaves_checkboxes_out_once_and_only_for_readers_of_a_sub_issue():
+    harness = PlanHarness(TEXT)
+    repo = parse_issue_name("FLUENCE#20").repo
+    harness.act(acts.ChangeVisibility("anna", repo, Visibility.PRIVATE))
+    for part in ("Vault#7", "FLUENCE#20"):
+        harness.says("anna", part, f"Part of gerivdb/{PLAN}")
+
+    query = "type=plan.progressed"
+    events = read_event_lines(harness, query=query)
+    assert [event.partition(f"{PLAN} ")[2] for event in events] == [
+        "done=1 total=3",
+        "done=0 total=1",
+        "done=0 total=2",
+    ]
+    assert read_event_lines(harness, make_user_grant(harness, "stranger"), query) == events[:1]
