@@ -286,4 +286,5 @@ def test_french_page_without_a_planner_saves_edits_and_shows_passages():
     assert "manuel: oui" in site.proposal().body
     assert ">We need to know how fast agents are.</pre>" in page
     assert "Une révision demande un planificateur" in page
+    assert "   3  - [x] Consensus" in page
     assert "/actions/revise" not in page

@@ -12,6 +12,7 @@ from bot.features.split.names import list_destination_repos, resolve_repository_
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.texts import SplitMistake, render_split_problem
 from bot.orchestrator.say.audience import Audience
+from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, RepoId
 
@@ -71,6 +72,10 @@ class Editor:
     cards: Sequence[IssueCard]
     repositories: Sequence[str]
     """The repositories in which an issue can be filed."""
+    without_passages: Sequence[str]
+    """Those of ``repositories`` into which nothing of the plan may be copied."""
+    plan_lines: Sequence[str]
+    """The plan's whole text, in which passages are counted."""
     dependencies: Sequence[comment.WrittenDependency]
     questions: Sequence[Question]
     wish: str
@@ -89,10 +94,19 @@ def build_editor(
     fields = {**saved, **typed.changes}
     questions, ending = separate_questions(text)
     all_typed = {**typed.changes, **typed.answers}
-    destinations = (_get_full_name(repo, readers) for repo in list_destination_repos(plan, readers))
+    destinations = {
+        _get_full_name(repo, readers): repo for repo in list_destination_repos(plan, readers)
+    }
+    plan_lines = read_whole_plan(plan, readers).lines
     return Editor(
+        plan_lines=plan_lines,
+        without_passages=sorted(
+            name
+            for name, repo in destinations.items()
+            if not may_show_code(readers.state, plan.repo, repo)
+        ),
         repositories=sorted(destinations, key=str.casefold),
-        cards=[*_build_cards(text, plan, readers, typed)],
+        cards=[*_build_cards(text, plan_lines, readers, typed)],
         dependencies=[
             comment.WrittenDependency(row.key, row.items, fields[f"{row.key}.ticked"] == YES)
             for row in comment.parse_dependencies(text)
@@ -113,7 +127,7 @@ def build_editor(
 
 
 def _build_cards(
-    text: str, plan: IssueId, readers: Audience, typed: TypedInput
+    text: str, plan_lines: Sequence[str], readers: Audience, typed: TypedInput
 ) -> Iterator[IssueCard]:
     saved = read_fields(text)
     fields = {**saved, **typed.changes}
@@ -122,7 +136,6 @@ def _build_cards(
         for name, value in saved.items()
         if typed.shown and value not in (typed.shown.get(name), typed.changes.get(name))
     ]
-    plan_lines = read_whole_plan(plan, readers).lines
     remarks = comment.extract_issue_remarks(text)
     issues = list_editable_issues(comment.parse_proposal(text))
     issues.sort(key=lambda issue: int(issue.key.removeprefix("N")))
