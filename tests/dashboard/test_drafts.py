@@ -181,8 +181,8 @@ def test_draft_preview_escapes_html_and_links_only_to_github() -> None:
 @long
 def test_split_page_shows_the_open_questions_with_html_escaped():
     site = build_site_with_split()
-    question = "```\n\n### Questions\n\n- `Which <b pager?`\n<!--"
-    site.change(("[x] N3", "[ ] N3"), ("```\n<!--", question))
+    question = "\n\n### Questions\n\n- `Which <b pager?`\n<!-- ecos:end"
+    site.change(("[x] N3", "[ ] N3"), ("\n<!-- ecos:end", question))
 
     page = Visitor(site, "anna").html(site.page())
 
