@@ -89,6 +89,8 @@ class Brief:
     wish: SplitInstructions | None = None
     reads_code: bool = False
     """Whether the crew of a split may ask for files and for the plan's comments."""
+    chosen_repositories: tuple[str, ...] = ()
+    """The repositories that a person chose for a typed plan."""
 
 
 class PlanWorkPair(NamedTuple):

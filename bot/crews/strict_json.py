@@ -30,6 +30,7 @@ _OPTIONAL_KEYS = (
     "not_planned",
     "text",
     "lines_read",
+    "chosen_repositories",
     "dependencies",
     "verdict",
     "files",

@@ -137,7 +137,7 @@ async def test_cli_can_propose_approve_and_undo_a_split(
         await run_cli_and_settle(life, replica, "track", "WAZAA#29")
         assert "Nothing to propose" in await run_cli_and_settle(life, replica, "split", "WAZAA#29")
         code, out, _ = await ecos(life.environment, "split")
-        assert (code, "Write it as `ecos split " in out) == (1, True)
+        assert (code, "Say what to split" in out) == (1, True)
 
         await run_cli_and_settle(life, replica, "undo", "split", "WAZAA#29")
         assert not life.world.store.issues[new].open

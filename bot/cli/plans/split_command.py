@@ -13,6 +13,7 @@ from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
 from bot.errors import UserMistake
 from bot.features.plan_files.arguments import split_repository_names
+from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
 
 OPTIONS = (
@@ -31,7 +32,7 @@ OPTIONS = (
         help="Let the coding agent of this profile read the code and plan. With none, no agent plans.",
     ),
 )
-_WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
+_WHAT_TO_SPLIT = """An argument is missing. Say what to split: a sentence in quotes, a file, or an issue.
   ecos split "add dark mode to web and api"
   ecos split plan.md --repository api
   ecos split "api#12\""""
@@ -48,7 +49,7 @@ def run_split(
 ) -> int:
     """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
     if not words:
-        raise UserMistake(_WHAT_TO_SPLIT)
+        return _ask_what_to_split()
     options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes)
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
@@ -66,11 +67,16 @@ def run_split(
             "Nothing was written: --repository needs a file that exists, or a sentence in quotes"
         )
     elif not any(map(str.isdigit, "".join(words))) and not _names_item(environment, words):
-        raise UserMistake(_WHAT_TO_SPLIT)
+        return _ask_what_to_split()
     else:
         return split_item(environment, (*words, *options.agent_words))
     _refuse_unknown_options(words[1:])
     return show_and_get_exit_code(split(environment, words, options), show_reply)
+
+
+def _ask_what_to_split() -> int:
+    reply = {"ok": False, "message": _WHAT_TO_SPLIT, "reason": MistakeKind.MISSING_ARGUMENT.value}
+    return show_and_get_exit_code(reply, lambda _: click.echo(_WHAT_TO_SPLIT))
 
 
 def _names_item(environment: Mapping[str, str], words: Sequence[str]) -> bool:

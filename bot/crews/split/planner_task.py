@@ -40,8 +40,11 @@ def number_lines(text: str) -> str:
 
 def describe_plan(brief: Brief, text: str) -> dict[str, object]:
     """Return the data of a prompt: the plan with ``text``, its open lines, and its linked work."""
+    plan = {"item": brief.ref, "title": brief.title, "text": text}
+    if brief.chosen_repositories:
+        plan["repositories_chosen_by_its_author"] = ", ".join(brief.chosen_repositories)
     return {
-        "plan": {"item": brief.ref, "title": brief.title, "text": text},
+        "plan": plan,
         "open_lines": {line.id: line.words for line in brief.theory},
         "linked": [
             {"item": work.ref, "title": work.title or None, "state": work.state}

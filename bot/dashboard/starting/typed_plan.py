@@ -71,7 +71,8 @@ async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
             return await _preview_or_split(viewer, request, typed)
     except FileRefused as refusal:
         error = _REFUSAL_TEXTS.get(refusal.reason, _NOT_WRITTEN_TEXT)
-        return _show_box(viewer, typed, status=400, error=error, subject=refusal.subject)
+        status = 403 if refusal.reason is FileRefusalReason.NO_RIGHT else 400
+        return _show_box(viewer, typed, status=status, error=error, subject=refusal.subject)
     except UserMistake as mistake:
         return _show_box(viewer, typed, status=400, error=str(mistake))
     except Outage as outage:

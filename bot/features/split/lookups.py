@@ -41,6 +41,7 @@ from bot.features.split.names import (
     resolve_repository_name,
 )
 from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import VerifiedProposal
 from bot.github import reader
@@ -290,6 +291,10 @@ class SplitLookups(TextTrustChecker):
             [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
         )
         omitted = len(lines) - len(theory)
+        chosen = list_given_repositories(self._plan, audience)
+        self._shown_item_ids.update(IssueId(repo, 0) for repo in chosen)
+        names = tuple(str(self.state.repositories[repo].snapshot.name) for repo in chosen)
+        base_brief = replace(base_brief, chosen_repositories=names)
         base_brief = replace(base_brief, reads_code=self._reads_code)
         return replace(base_brief, theory=theory, work=work, omitted=omitted, text=text)
 

@@ -4,6 +4,7 @@ import pytest
 
 from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, Verdict
+from bot.crews.split.planner_task import describe_plan
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
@@ -39,7 +40,12 @@ def split_with_verdict(verdict):
     """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
     left_out = (LeftOut("dark mode", "See the theme.", verdict),) if verdict else ()
     finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), left_out))
-    harness = AgentHarness(course=SimulationSettings(crew=lambda job: ((), finished)))
+
+    def crew(job):
+        assert "gerivdb/Vault" in describe_plan(job.brief, "")["plan"].values()
+        return (), finished
+
+    harness = AgentHarness(course=SimulationSettings(crew=crew))
     anna = Visitor(harness, "anna")
     form = parse_form_fields(anna.post(TYPED_PLAN_ROUTE, text=SENTENCE).text, TYPED_PLAN_ROUTE)
     anna.post(TYPED_PLAN_ROUTE, text=SENTENCE, **form)
