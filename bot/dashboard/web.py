@@ -39,7 +39,6 @@ from bot.dashboard.pages import (
     activity,
     agents,
     deliveries,
-    drafts,
     ecosystem,
     home,
     issues,
@@ -47,12 +46,12 @@ from bot.dashboard.pages import (
     merging,
     operations,
     plan_files,
-    preflight,
     related,
     runs,
     search,
 )
 from bot.dashboard.prefix import add_prefix, remove_prefix, start_session
+from bot.dashboard.proposals import page as drafts
 from bot.dashboard.proposals.forms import DRAFT_BUTTONS
 from bot.dashboard.proposals.typed_input import format_for_copying
 from bot.dashboard.render import (
@@ -64,6 +63,7 @@ from bot.dashboard.render import (
 )
 from bot.dashboard.review import page as review
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
+from bot.dashboard.starting import preflight
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import ViewerFactory

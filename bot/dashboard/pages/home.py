@@ -10,7 +10,6 @@ from bot.dashboard.cache import PageCache
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.pages.agents import build_claim_row
-from bot.dashboard.pages.preflight import list_base_test_notices
 from bot.dashboard.pages.runs import build_run_rows, list_paused_profiles, list_running_agents
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.signals import (
@@ -20,6 +19,7 @@ from bot.dashboard.signals import (
     build_signal_row,
 )
 from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
+from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message

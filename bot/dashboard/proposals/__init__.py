@@ -1,1 +1,1 @@
-"""The editor of a split's proposal: what it shows, and what its buttons do."""
+"""The page of a draft, with the editor of a split: what it shows, and what its buttons do."""

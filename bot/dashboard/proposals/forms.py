@@ -8,14 +8,14 @@ from functools import partial
 import structlog
 
 from bot.dashboard.page import Forbidden, FormPage, NotFound, Request, Viewer
-from bot.dashboard.pages.drafts import (
+from bot.dashboard.proposals.editor import Problem, describe_mistakes
+from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
+from bot.dashboard.proposals.page import (
     DRAFT_PAGE,
     describe_draft,
     narrow_to_readers,
     read_draft_text,
 )
-from bot.dashboard.proposals.editor import Problem, describe_mistakes
-from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
 from bot.dashboard.starting.offers import get_together_choice
 from bot.dashboard.submitting import (

@@ -18,11 +18,11 @@ from bot.dashboard.page import (
     Viewer,
     format_iso_time,
 )
-from bot.dashboard.pages.preflight import describe_preflight
 from bot.dashboard.proposals.editor import Editor, Problem, build_editor, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.starting.preflight import describe_preflight
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
