@@ -1,0 +1,50 @@
+"""The agent that a person picks in the set-up of ``ecos up`` plans, with real processes."""
+
+import shlex
+import shutil
+import signal
+
+import pytest
+
+from bot.lab.sandbox import acts
+from tests.end_to_end.process import spawn_ecos
+from tests.end_to_end.up.laptop import AGENT
+from tests.runner.planning_harness import build_answer, build_issue
+
+pytestmark = pytest.mark.anyio
+
+
+@pytest.mark.long
+async def test_picked_agent_plans_a_sentence_and_a_comment_and_stops_at_ctrl_c(laptop):
+    answer = build_answer(build_issue(repository="app", lines=[], passages=[]))
+    refused = laptop.folder / "refused"
+    started = laptop.folder / "started"
+    laptop.install(
+        AGENT,
+        f"ecos mute noor/core#1 || echo $? > '{refused}'\n"
+        f"test -d core -a -d app && printf %s {shlex.quote(answer)} > ecos-answer.json",
+    )
+
+    async with laptop.up(answers=["", "y", "", ""]) as up:
+        await up.says("also splits your plans")
+        await up.says("minutes a day")
+        code, output = await laptop.run("split", "Sell gift cards in core and app", "--yes")
+        assert (code, f"Written by the agent `{AGENT}`" in output) == (0, True), output
+        assert refused.read_text().strip() != "127"
+        assert "the agent finished" in (await laptop.run("run", "logs", "noor/core#1"))[1]
+
+        laptop.install(AGENT, f"echo > '{started}'; exec {shutil.which('sleep')} 100")
+        split = await spawn_ecos(laptop.environment, "split", "noor/core#1", "--agent", AGENT)
+        await up.until(started.exists)
+        split.send_signal(signal.SIGINT)
+        assert b"Traceback" not in await split.stderr.read()
+        await split.wait()
+        await up.until(lambda: laptop.has_comment("the agent was stopped"))
+
+    started.unlink()
+    async with laptop.up("--yes") as up:
+        await up.says("No agent works on issues")
+        laptop.act(acts.Comment, "core", 1, "/ecos split")
+        await up.until(started.exists)
+
+    assert not [*(laptop.folder / "home").rglob("ecos-input")]
