@@ -3,6 +3,7 @@
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor
+from tests.features.split.split_harness import SplitHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, STORE, PlanHarness
@@ -54,3 +55,13 @@ def test_progress_event_leaves_checkboxes_out_once_and_only_for_readers_of_a_sub
         "done=0 total=2",
     ]
     assert read_event_lines(harness, make_user_grant(harness, "stranger"), query) == events[:1]
+
+
+def test_split_proposes_an_issue_for_an_open_checkbox_outside_the_total():
+    harness = SplitHarness()
+    plan = harness.open("anna", "WAZAA", "Gift cards", TEXT)
+    harness.open("anna", "WAZAA", "Store gift cards", f"Part of {plan}")
+    harness.run_until_idle()
+    harness.tell("/ecos split", where=plan)
+    harness.tell("/ecos approve", where=plan)
+    assert [issue.title for issue in harness.filed()] == ["Add a banner to the shop"]

@@ -1,6 +1,6 @@
 """Reads the plain ways to name a parent: ``Phase 2 of the shipping epic (#1)``, ``Related: #1 (parent)``.
 
-The parent may have any name here, so the sentence must say nothing else before it. It may go on after the parent,
+The parent may have any name here, so the sentence must mostly begin with it. It may go on after the parent,
 unless it then says something about that piece of work, as in ``Phase 2 of the epic (#1) is late``.
 Patterns are matched against folded words, each with a blank after it.
 """
@@ -59,7 +59,8 @@ _WORK_PIECE_NOUN = (
 _NUMBER = r"(?:[a-z]?\d+[a-z]?|[a-f]|[ivx]+|one|two|three|four|five|une?|deux|trois) "
 _NUMBERS = rf"{_NUMBER}(?:(?:(?:[./,&]|of|sur|and|et) )?{_NUMBER}){{0,3}}(?:\( [^()\t]*\) )?"
 _CHILD_NOUN = (
-    r"(?:(?:sub|sous|child) ?(?:task|issue|ticket|tache)|child|(?:ticket |tache )?enfant) "
+    r"(?:(?:sub|sous|child) ?(?:task|issue|ticket|tache|epic|epopee|story|feature)"
+    r"|child|(?:ticket |tache )?enfant) "
 )
 _OF = r"(?:of|de|du|d) "
 _PLAN_NOUN = r"(?:epic|epopee|roadmap|feuille de route|initiative|(?:master|tracking|umbrella|parent) issue|parente?) "
@@ -109,6 +110,22 @@ _PARENT_SENTENCE = compile_lazily(
     rf"(?={_WORK_PIECE_NOUN}|of |by )(?!{_PREDICATE})"
     rf"|parente? (?:epic |issue )?(?:: )?{ITEM} (?!was |etait ))"
 )
+_PARENT_IN_PASSING = compile_lazily(
+    rf"[^\t]*?(?:(?:^|[(,—–-] )(?:see|voir|cf(?: \.)?|refer to) (?:also )?|\( )(?:the |l[ea]? )?"
+    rf"(?:parent (?:epic |issue |ticket |task |story )?|(?:ticket|issue|epic|epopee|tache) parente? )(?:[:(] )?{ITEM} "
+)
+"""Matches a pointer to the parent anywhere in a sentence, as in ``(see parent issue #1)``."""
+_AS_PART_OF_PLAN = compile_lazily(
+    rf"(?:{_SUBJECT}|[\w ]* (?:, )?)(?:as (?:a )?part of|dans le cadre d[eu]) "
+    rf"(?:{_WORK_PIECE_NOUN}{_NUMBERS}{_OF})?"
+    rf"(?=(?:[\w(.]+ ){{0,6}}{_PLAN_NOUN}|{_PROJECT_NOUN}|{ITEM} , we (?:need|should|must|want) ){_PARENT}"
+)
+_NO_PLANNED_WORK = compile_lazily(
+    rf"\b(?:{'|'.join(sorted(PAST_TENSE_WORDS | NEGATIONS | HYPOTHETICAL_WORDS))}"
+    r"|found|saw|broke|turns out|been|ete|avons|ai|later|separately|(?:done|handled|fixed|tracked|addressed) as)\b"
+    r"|(?:^|\b(?:we|i|it|they|have|ve) )\w+[^e ]ed\b"
+)
+"""Matches words that tell what happened during a plan, or what is left to it, and not what this item does for it."""
 _CHILDREN_SENTENCE = compile_lazily(
     rf"{_SUBJECT}(?:(?:ticket|issue|epic|epopee) )?parente? (?:(?:issue|ticket|epic|task) )?"
     rf"(?:{_OF}|des |for )(?:: |issues? |tickets? )?{ITEM} (?:{_STATEMENT_END}|which |qui )"
@@ -136,7 +153,9 @@ def parse_parent_or_child_relation(
     if ITEM in before:
         return None
     sentence = _QUOTED_NAME.sub("name", " ".join((*before, ITEM, *rest, "")))
-    if _PARENT_SENTENCE.match(sentence):
+    if _AS_PART_OF_PLAN.match(sentence) and not _NO_PLANNED_WORK.search(sentence):
+        return MEANS_PART_OF
+    if _PARENT_SENTENCE.match(sentence) or _PARENT_IN_PASSING.match(sentence):
         return MEANS_PART_OF
     return MEANS_CONTAINS if _CHILDREN_SENTENCE.match(sentence) else None
 
