@@ -42,7 +42,14 @@ def build_plan_text(path: str, content: str) -> PlanText:
     """
     content = SecretScanner().mask(strip_terminal_escapes(content))
     content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
+    plain_spaces = content.replace("\xa0", " ")
+    fields_end = read_front_matter(plain_spaces).span.stop
+    content = plain_spaces[:fields_end] + content[fields_end:]  # There, spaces are syntax.
     text = defuse_markdown(content)
+    if not text:
+        raise FileRefused(
+            path, FileRefusalReason.NO_PLAN, "it is empty, so it does not look like a plan"
+        )
     if not is_plan(text[:MAX_PLAN_CHARS]):
         raise FileRefused(
             path,

@@ -25,12 +25,14 @@ async def test_plan_with_no_work_or_too_much_opens_no_master_issue(tmp_path, cap
         "# Cards\n\n- [x] Store cards\n- [x] Show them\n": "no open work",
         "---\ntodos:\n  - content: Store cards\n    status: completed\n---\nCards.": "no open work",
         "# Patch\n\n## Notes\n\nThe cache was too small.\n": "no tasks, goal or criteria",
+        "---\ntodos:\n\xa0 - content: Store\n\xa0 \xa0 status: completed\n---\nCards.": "no open work",
+        "\n": "it is empty",
         many: f"{MAX_PROPOSED_ISSUES + 1} issues",
     }
     file = tmp_path / "plan.md"
     async with open_shop(tmp_path, capfd) as bench:
         for text, words in refusals.items():
-            file.write_text(text)
+            file.write_text(text, "utf-8")
             code, said = await bench.split(str(file), "--repository", "api", "--yes")
             assert (code, words in said) == (1, True), said
         assert not bench.store.issues
