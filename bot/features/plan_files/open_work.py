@@ -13,7 +13,8 @@ from bot.text.plan.units.layout import PlanLayout
 from bot.text.plan.units.wording import asks_for_change
 
 _GOAL_HEADING = re.compile(
-    r"\b(?:goal|objecti(?:ve|f)|but|requirement|exigence|besoin|solution|proposal|proposition)s?\b",
+    r"\b(?:goal|objecti(?:ve|f)|but|requirement|exigence|besoin|solution|proposal|proposition)s?\b"
+    r"|\b(?:design|conception|approach|proposed)\b|目[标標的]|需求|方案|[设設][计計]|要件|実装",
     re.IGNORECASE,
 )
 

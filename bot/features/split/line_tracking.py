@@ -119,7 +119,7 @@ def _parse_checkboxes_and_steps(source: str) -> Sequence[OutlineEntry]:
     entries = read_outline_entries(
         parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH
     )
-    return [entry for entry in entries if entry.ticked is not None or entry.step]
+    return [entry for entry in entries if entry.ticked is not None or entry.step or entry.goal]
 
 
 def _measure_similarity(entry: OutlineEntry, other_entry: OutlineEntry) -> float:

@@ -373,12 +373,12 @@ class SplitLookups(TextTrustChecker):
             repo = (
                 resolve_repository_name(name, self._build_audience()) if name else self._plan.repo
             )
-            if repo is not None and (tree := await self._list_files(repo)):
+            if repo is not None and (tree := await self.list_files(repo)):
                 trees[name] = tree
         mark = str(TEXTS[self._build_audience().language].new_path())
         return await self._context.run_in_thread(partial(paths.check_paths, proposal, trees, mark))
 
-    async def _list_files(self, repo: RepoId) -> FileTree | None:
+    async def list_files(self, repo: RepoId) -> FileTree | None:
         """Return the files of ``repo``, or None if the plan's readers may not see them or GitHub fails."""
         try:
             checkout = await self.code_tools.check_out(repo)

@@ -15,7 +15,7 @@ from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.split.without_model.line_order import LineGroup
-from bot.features.split.without_model.line_splitter import LineSplitter
+from bot.features.split.without_model.plan_lines import PlanLines
 from bot.features.split.without_model.titles import render_title
 from bot.features.split.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
@@ -40,8 +40,7 @@ class _StepAdder:
         entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
         self._source = (audience.words(entries.text) if entries else None) or brief.text
         self._start_by_line = map_open_lines_to_starts(brief, audience)
-        lines = {start: line for line, start in self._start_by_line.items()}
-        self._splitter = LineSplitter(brief.target, self._source, lines, audience)
+        self._plan_lines = PlanLines(brief.target, self._source, audience)
         self._marked_lines = self._list_marked_lines()
         self._issues = [*map(self._keep_plans_mark, proposal.issues[:MAX_PROPOSED_ISSUES])]
 
@@ -73,7 +72,7 @@ class _StepAdder:
         return [
             line
             for line, start in self._start_by_line.items()
-            if earlier_marks.get(line, self._splitter.is_manual((start,)))
+            if earlier_marks.get(line, self._plan_lines.is_manual(start))
         ]
 
     def _keep_plans_mark(self, issue: ProposedIssue) -> ProposedIssue:
@@ -106,7 +105,7 @@ class _StepAdder:
             is_overlooked = entry is None or (
                 entry.verdict is Verdict.OTHER and self._brief.wish is None
             )
-            is_held_back = self._splitter.is_held_back((self._start_by_line[line],))
+            is_held_back = self._plan_lines.is_held_back(self._start_by_line[line])
             if is_overlooked and line in lines_read and not is_held_back:
                 steps[line] = LeftOut(line, "", Verdict.PERSON)
         covered = {line for issue in self._issues if issue.is_manual for line in issue.lines}
@@ -115,8 +114,7 @@ class _StepAdder:
     def _make_step(self, key: str, entry: LeftOut) -> ProposedIssue:
         """Make the issue for a step that was left out: from its line, or else from the planner's words."""
         if line := self._find_line(entry):
-            issue = self._splitter.make_issue(key, (self._start_by_line[line],), ())
-            return replace(issue, is_manual=True)
+            return self._plan_lines.make_manual_step(key, line, self._start_by_line[line])
         quote = entry.line if self._find_words(entry.line) is not None else ""
         title = " ".join((quote or entry.why).split())
         return ProposedIssue(
@@ -138,7 +136,7 @@ class _StepAdder:
         """
         others = [issue for issue in self._issues if issue.key != step.key]
         groups = [self._get_group(issue) for issue in self._issues]
-        order = self._splitter.build_order([group for group in dict.fromkeys(groups) if group])
+        order = self._plan_lines.build_order([group for group in dict.fromkeys(groups) if group])
         earlier: list[ProposedIssue] = []
         later: list[ProposedIssue] = []
         if group := self._get_group(step):

@@ -4,6 +4,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.crews import strict_json
+from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
 from bot.crews.split.step_order import SplitRole
 from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported
@@ -24,6 +25,8 @@ from bot.features.split.manual_steps import add_manual_steps
 from bot.features.split.outdated.section import add_outdated_section
 from bot.features.split.planner_choice import choose_planning_profile
 from bot.features.split.wish import read_wish
+from bot.features.split.without_model.shares import FilesByRepo
+from bot.features.split.without_model.unit_splitter import UnitSplitter
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
@@ -101,6 +104,14 @@ class SplitRunner(DraftRunner):
             is_from_terminal=bool(draft.agent) and draft.by.by == OPERATOR
         )
 
+    async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> FilesByRepo:
+        """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
+        audience = self._build_audience(brief.target)
+        repos = await self._context.run_in_thread(
+            lambda: UnitSplitter(brief, audience).list_repos_with_new_files()
+        )
+        return {repo: tree.sizes for repo in repos if (tree := await lookups.list_files(repo))}
+
     async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
         """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text.
 
@@ -141,13 +152,14 @@ class SplitRunner(DraftRunner):
         if finished.proposal is not None:
             proposal = add_manual_steps(finished.proposal, brief, self._build_audience(item))
             verified = await lookups.verify_model_proposal(proposal, brief)
+        files = {} if verified and verified.issues else await self._fetch_files(brief, lookups)
         draft, _ = self._require_draft_and_brief(
             draft_id
         )  # raises if something was erased or hidden meanwhile
         caveats = lookups.describe_unseen_sources(brief)
         caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
         split = writer.render_proposal(
-            brief, finished, verified, self._build_audience(item), caveats
+            brief, finished, verified, self._build_audience(item), caveats, files=files
         )
         if verified is not None or brief.wish is None:  # Only a model can meet a wish.
             split = add_dependency_section(split, verified, draft, self._build_audience(item))

@@ -1,4 +1,4 @@
-"""Renders the text of a split proposal: from a crew's answer, or else with one issue for each open line."""
+"""Renders the text of a split proposal: from a crew's answer, or else with one issue for each open unit."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -25,7 +25,8 @@ from bot.features.split.summaries import list_shorter_forms
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import CheckedIssue, VerifiedProposal, drop_issue, verify_proposal
 from bot.features.split.wish import get_unticked_titles
-from bot.features.split.without_model.line_splitter import LineSplitter
+from bot.features.split.without_model.shares import FilesByRepo
+from bot.features.split.without_model.unit_splitter import UnitSplitter
 from bot.features.split.wording import find_external_urls, find_urls
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -64,11 +65,13 @@ def render_proposal(
     verified: VerifiedProposal | None,
     audience: Audience,
     gaps: Sequence[Markdown],
+    *,
+    files: FilesByRepo,
 ) -> RenderedProposal:
     """Render the proposal of a split from the crew's answer, or else from the plan's open lines.
 
     ``verified`` is the crew's proposal, if it made one. ``gaps`` are paragraphs on what the crew could not
-    see or got wrong.
+    see or got wrong. ``files`` are those of the repositories in which the plan creates files.
     """
     writer = _ProposalRenderer(brief, audience)
     fault = finished.fault
@@ -95,7 +98,7 @@ def render_proposal(
     signature = say.by_lines(why=failure_reason or "", has_details=has_details)
     if finished.agent:
         signature = say.agent_fell_back(agent=finished.agent, why=failure_reason)
-    return replace(writer.render_from_lines(signature), fault=fault)
+    return replace(writer.render_from_units(signature, files), fault=fault)
 
 
 class _ProposalRenderer:
@@ -112,22 +115,18 @@ class _ProposalRenderer:
         """The offset of each open line in the plan's description."""
         self._coverage = PlanCoverage(brief, audience)
 
-    def render_from_lines(self, signature: Markdown) -> RenderedProposal:
-        """Render a proposal without a model, with issues that are made from the plan's open lines.
+    def render_from_units(self, signature: Markdown, files: FilesByRepo) -> RenderedProposal:
+        """Render a proposal without a model, with issues that are made from the plan's open units.
 
         A line whose words resemble those of linked work comes last, and is left unticked.
         """
-        similar = self._find_similar_work()
-        lines = {start: line for line, start in self._start_by_line.items()}
-        split = LineSplitter(self._brief.target, self._source, lines, self._audience).split(similar)
-        issues = split.issues
+        split = UnitSplitter(self._brief, self._audience).split(self._find_similar_work(), files)
         signature = Markdown("\n\n").join((signature, *split.remarks))
         brief = replace(self._brief, text=self._source)
-        verified = verify_proposal(Proposal(issues, ()), brief, self._audience, by_model=False)
-        possible_duplicates = {
-            issue.key: similar[issue.lines[0]] for issue in issues if issue.lines[0] in similar
-        }
-        return self.render(verified, signature, possible_duplicates, split.held)
+        verified = verify_proposal(
+            Proposal(split.issues, ()), brief, self._audience, by_model=False
+        )
+        return self.render(verified, signature, split.possible_duplicates, split.held)
 
     def _find_similar_work(self) -> dict[FactId, IssueId]:
         """Return, for each line that resembles a linked item, that item.

@@ -14,6 +14,7 @@ _LIST_MARKER = compile_lazily(
     r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z"
 )
 """Matches the list marker right before the words of a list entry, including its checkbox if it has one."""
+_REST_OF_PATH = compile_lazily(r"__(?:[/(]|\.\w)")
 _HEADING_HASHES = compile_lazily(r"(#{1,6})[ \t]+\Z")
 
 
@@ -67,10 +68,22 @@ def render_line_as_plain_text(line: VisibleLine, source: str) -> str:
     return "".join(render_piece_as_plain_text(piece, source) for piece in line.pieces)
 
 
+def _is_name_in_underscores(piece: LinePiece, source: str) -> bool:
+    """Return whether ``piece`` is bold only by accident, as in ``garden/__init__.py`` or ``__tests__/``."""
+    if not (source.endswith("__", 0, piece.start) and source.startswith("__", piece.end)):
+        return False
+    continues_path = source.endswith(("/__", ".__"), 0, piece.start)
+    return " " not in piece.text and (
+        continues_path or bool(_REST_OF_PATH.match(source, piece.end))
+    )
+
+
 def render_piece_as_plain_text(piece: LinePiece, source: str) -> str:
     """Return the text that a reader sees of ``piece``. Images, comments and struck-through words give only a space."""
     raw_text = source[piece.start : piece.end]
     match piece.kind:
+        case InlineKind.TEXT if _is_name_in_underscores(piece, source):
+            return f"__{piece.text}__"
         case InlineKind.TEXT | InlineKind.SPACE:
             return piece.text
         case InlineKind.CODE:

@@ -21,8 +21,7 @@ from bot.text.plan.steps import STATUS_MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import GrammarSettings, normalize_words, strip_accents
 
-_PARALLEL_PHASE_WORDS = compile_lazily(r"\b(?:user story|parallel\w*|independ\w+|any ?time)\b")
-_USER_STORY = compile_lazily(r"\buser story\b")
+_PARALLEL_PHASE_WORDS = compile_lazily(r"\b(?:parallel\w*|independ\w+|any ?time)\b")
 _ANY_ORDER = compile_lazily(
     r"\b(?:in any order|in parallel|en parallele|n.importe quel ordre|independ[ae]nte?s?)\b"
 )
@@ -142,19 +141,14 @@ class _TaskOrderBuilder:
     def _make_phases_wait_for_earlier_phases(self) -> None:
         """Make each phase wait for all earlier phases.
 
-        A user story that follows another one, and a phase whose title says that it is parallel, run beside
-        the previous phase.
+        A phase whose title says that it is parallel runs beside the previous phase.
         """
         earlier_tasks: TaskBatch = []
         parallel_tasks: TaskBatch = []
-        follows_story = False
         for phase, tasks in self._tasks_by_phase.items():
             if phase is None:
                 continue
-            title = normalize_words(phase.line.text)
-            is_story = bool(_USER_STORY.search(title))
-            is_parallel = follows_story if is_story else bool(_PARALLEL_PHASE_WORDS.search(title))
-            if not is_parallel:
+            if not _PARALLEL_PHASE_WORDS.search(normalize_words(phase.line.text)):
                 earlier_tasks = earlier_tasks + parallel_tasks
                 parallel_tasks = []
             starts = [task.line.start for task in tasks]
@@ -164,7 +158,6 @@ class _TaskOrderBuilder:
                     [task.line.start for task in tasks if not _has_dependency_column(task)],
                 )
             parallel_tasks += starts
-            follows_story = is_story
 
     def _has_explicit_phase_dependency(self, phase: LineWithAncestors, starts: TaskBatch) -> bool:
         """Return whether the plan explicitly says what the whole phase waits for."""

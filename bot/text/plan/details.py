@@ -130,8 +130,12 @@ class TaskDetailsReader:
                 hints.append(RepositoryHint(prefix["bracketed"] or prefix["named"], title))
             if outer.level > 1 and (name := _REPOSITORY_TITLE.search(words)):
                 hints.append(RepositoryHint(name[1], title))
+        return hints + [RepositoryHint(hint.name, title) for hint in self.list_plan_hints()]
+
+    def list_plan_hints(self) -> list[RepositoryHint]:
+        """List the repositories that the front matter names for the whole plan."""
         names = filter(None, map(self._front_matter.get, ("repo", "repository")))
-        return hints + [RepositoryHint(name, title) for name in names]
+        return [RepositoryHint(name, SourceExcerpt("", 0, 0)) for name in names]
 
     def list_detail_lines(self, task: OutlineEntry) -> list[SourceExcerpt]:
         """Return the details of ``task``: the cells of its row other than the title, and the lines that are

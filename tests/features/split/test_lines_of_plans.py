@@ -25,7 +25,9 @@ NESTED = """- [ ] Gift cards
 
 
 @pytest.mark.long
-def test_split_proposes_parent_tasks_and_prefixes_duplicate_titles_with_their_parent() -> None:
+def test_split_keeps_nested_tasks_together_and_prefixes_duplicate_titles_with_their_parent() -> (
+    None
+):
     world = start_with_split_proposal(NESTED)
     issues = {
         issue.title: issue
@@ -33,17 +35,15 @@ def test_split_proposes_parent_tasks_and_prefixes_duplicate_titles_with_their_pa
     }
 
     assert {title: issue.needs for title, issue in issues.items()} == {
-        "Gift cards": ("N2", "FLUENCE#20"),
-        "Gift cards: Write tests": (),
-        "Invoice export": ("N4",),
-        "Invoice export: Write tests": (),
-        "Web: Deploy": (),
-        "Add a logo": (),
-        "Server: Deploy": (),
+        "Gift cards": ("FLUENCE#20",),
+        "Invoice export": ("N1", "FLUENCE#20"),
+        "Web: Deploy": ("N2",),
+        "Add a logo": ("N3",),
+        "Server: Deploy": ("N4",),
     }
-    assert "under `Gift cards`" in issues["Gift cards: Write tests"].body
+    assert "- Write tests" in issues["Gift cards"].body
     world.tell("/ecos approve")
-    assert world.counts() == (8, 0)
+    assert world.counts() == (6, 0)
 
 
 @pytest.mark.long

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, MAX_PROPOSED_ISSUES
+from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH
 from bot.features.plan_files.defusing import defuse_markdown
 from bot.features.split import comment
 from bot.features.split.plan_header import find_awaited_plans
@@ -78,14 +78,14 @@ def test_table_rows_become_issues_with_details_and_count_once_in_the_progress():
 
 
 @long
-def test_phases_and_tags_define_dependencies_and_a_user_story_with_tests_is_one_issue():
-    first_phase = ["T002 Define a coupon", "T003 Add its table"]
-    stories = ["User Story 1 - Redeem a coupon", "T006 Sort them by date"]
+def test_each_phase_is_one_issue_that_waits_for_the_phase_before():
+    story = "Phase 2: User Story 1 - Redeem a coupon (Priority: P1)"
 
     assert read_needs(start_with_split_proposal(TAGGED)) == {
-        **{title: [] for title in first_phase},
-        **dict.fromkeys(stories, first_phase),
-        "T007 Describe coupons": stories,
+        "Phase 1: Setup": [],
+        story: ["Phase 1: Setup"],
+        "T006 Sort them by date": [story],
+        "T007 Describe coupons": ["T006 Sort them by date"],
     }
 
 
@@ -120,15 +120,13 @@ def test_split_derives_dependencies_from_numbered_lists_task_ids_and_phases(plan
 
 @long
 def test_step_in_a_second_split_depends_on_the_last_issue_of_the_first_split():
-    steps = "".join(f"{nth}. Move shelf {nth}\n" for nth in range(1, MAX_PROPOSED_ISSUES + 2))
-    world = start_with_split_proposal(f"## Steps\n{steps}")
+    plan = "## Steps\n1. Measure\n2. Saw\n"
+    world = start_with_split_proposal(plan)
     world.tell("/ecos approve")
+    world.rewrite("anna", HERE, f"{plan}3. Paint")
     world.tell("/ecos split")
 
-    last = world.filed()[-1]
-    assert read_needs(world) == {
-        f"Move shelf {MAX_PROPOSED_ISSUES + 1}": [f"WAZAA#{last.at.number}"]
-    }
+    assert read_needs(world) == {"Paint": [f"WAZAA#{world.filed()[-1].at.number}"]}
 
 
 @long
@@ -247,7 +245,7 @@ def test_user_story_issue_keeps_angle_bracket_placeholders_and_cites_the_common_
     body = comment.parse_proposal(proposal).unticked_issues[0].body  # The plan waits for another.
 
     assert "T002 Add the route `/export/<id>` to it" in body
-    assert "which stand under `Phase 1: User Story 1 - Export`" in body
+    assert "only as context: `Phase 1: User Story 1 - Export`" in body
 
 
 def test_prerequisite_task_list_blocks_a_plan_but_its_own_spec_documents_do_not():

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bot.features.split import comment
 from bot.features.split.dependency_check import DependencyCheck
 from bot.features.split.names import resolve_item_name, resolve_repository_name
-from bot.features.split.without_model.line_splitter import LineSplitter
+from bot.features.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -39,7 +39,7 @@ def accept_dependencies_on_new_issues(
     groups = [*filter(None, issues)]
     if not groups:
         return
-    for item, group in LineSplitter(plan, source, {}, audience).list_issues_waiting_for(groups):
+    for item, group in PlanLines(plan, source, audience).list_issues_waiting_for(groups):
         issue = issues[group]
         repo = resolve_repository_name(issue.repository, audience)
         blockers = list_existing_blockers(issue.key, written, audience)
@@ -53,7 +53,7 @@ def list_missing_dependency_links(plan: IssueId, audience: Audience) -> Iterator
     source = audience.words(plan_entries.text) if plan_entries else None
     if source is None:
         return
-    for item, blocker, words in LineSplitter(plan, source, {}, audience).list_stated_dependencies():
+    for item, blocker, words in PlanLines(plan, source, audience).list_stated_dependencies():
         if blocker not in find_reachable(item, audience.work.list_awaited_items):
             yield Link(item, Relation.DEPENDS_ON, blocker), words
 

@@ -5,7 +5,11 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import LeftOut, Passage, ProposedIssue
-from bot.features.split.lookups import list_lines_without_work, map_open_lines_to_starts
+from bot.features.split.lookups import (
+    find_filed_lines,
+    list_lines_without_work,
+    map_open_lines_to_starts,
+)
 from bot.features.split.passages.filed import find_filed_passages
 from bot.features.split.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan
@@ -28,7 +32,15 @@ class PlanCoverage:
             for entry in list_lines_without_work(plan, audience)
         }
         self._filed_issue_by_line = find_filed_passages(plan, self.whole, audience)
-        entries = build_plan_entry_listing(plan, audience.work, as_master=True).entries
+        listing = build_plan_entry_listing(plan, audience.work, as_master=True)
+        entries = listing.entries
+        # A plain entry in an issue's passage would otherwise keep the plan open as a goal without work.
+        filed_starts = find_filed_lines(plan, audience)
+        self._open_line_by_start |= {
+            goal.start: self.whole.find_line_at(goal.start)
+            for goal in listing.goals
+            if goal.start not in filed_starts
+        }
         self._settled_lines = {
             self.whole.find_line_at(entry.start) for entry in entries if entry.items or entry.ticked
         }

@@ -35,22 +35,13 @@ class LineOrder:
         }
         for group in groups:
             # The nearest come first, since they mostly wait for the others.
-            reached = self._collect_with_dependencies(self._predecessors[group])
+            reached = self.collect_with_dependencies(self._predecessors[group])
             for earlier in sorted(self._find_open_predecessors(group, order.usual), reverse=True):
                 if earlier not in reached and group not in (
-                    needed_by_earlier := self._collect_with_dependencies([earlier])
+                    needed_by_earlier := self.collect_with_dependencies([earlier])
                 ):
                     self._predecessors[group].add(earlier)
                     reached |= needed_by_earlier
-
-    def choose_first_groups(self, limit: int) -> list[LineGroup]:
-        """Choose at most ``limit`` groups, in their order, and none without the groups that it waits for."""
-        chosen: set[LineGroup] = set()
-        for group in self._groups:
-            needed = chosen | self._collect_with_dependencies([group]).intersection(self._groups)
-            if len(needed) <= limit:
-                chosen = needed
-        return [group for group in self._groups if group in chosen] or [*self._groups[:limit]]
 
     def list_groups_waiting_for(self, groups: Collection[LineGroup]) -> list[LineGroup]:
         """List the other groups that wait for any of ``groups``, at any depth."""
@@ -58,7 +49,7 @@ class LineOrder:
         return [
             group
             for group in others
-            if not self._collect_with_dependencies([group]).isdisjoint(groups)
+            if not self.collect_with_dependencies([group]).isdisjoint(groups)
         ]
 
     def list_groups_before(self, group: LineGroup) -> list[LineGroup]:
@@ -86,7 +77,7 @@ class LineOrder:
                     to_visit.append(start)
         return predecessors
 
-    def _collect_with_dependencies(self, groups: Iterable[LineGroup]) -> set[LineGroup]:
+    def collect_with_dependencies(self, groups: Iterable[LineGroup]) -> set[LineGroup]:
         """Return ``groups`` together with all groups that they wait for, at any depth."""
         collected = set(groups)
         to_visit = list(collected)

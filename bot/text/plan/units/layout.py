@@ -15,6 +15,7 @@ from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
+from bot.text.plain import to_plain_line
 from bot.text.plan.details import TaskDetailsReader
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.plan.line_hierarchy import (
@@ -143,7 +144,9 @@ class PlanLayout:
             words = (
                 self.details.read_title(entry).words
                 if entry
-                else render_line_as_plain_text(place.line, self.source)[:_MAX_WORDS_CHARS]
+                else to_plain_line(
+                    render_line_as_plain_text(place.line, self.source), _MAX_WORDS_CHARS
+                )
             )
             last = first if place.cells else len(self.lines)
             block = Block(place, words, first, last, entry, above=[*open_blocks])

@@ -42,8 +42,10 @@ def find_work_sections(layout: PlanLayout) -> list[Block]:
     numbered = _choose_series(_keep_outermost(numbered))
     # A section for each file describes one change, whose parts do not work alone.
     file_count = sum(bool(_FILE_NAME.search(section.words)) for section in numbered)
-    has_boxes = any(section.has_boxes for section in numbered)
-    return numbered if len(numbered) > 1 and (has_boxes or 2 * file_count < len(numbered)) else []
+    boxes = [block for block in layout.blocks if block.is_task and block.place.has_box]
+    inner_count = sum(not {*numbered}.isdisjoint(box.above) for box in boxes)
+    has_the_work = 2 * inner_count > len(boxes) if inner_count else 2 * file_count < len(numbered)
+    return numbered if len(numbered) > 1 and has_the_work else []
 
 
 def has_numbered_boxes(section: Block) -> bool:
@@ -97,10 +99,10 @@ def _choose_series(sections: Sequence[Block]) -> list[Block]:
     for section in sections:
         by_kind[section.kind].append(section)
 
-    def rank_series(series: Sequence[Block]) -> tuple[bool, bool, int]:
+    def rank_series(series: Sequence[Block]) -> tuple[bool, bool, int, int]:
         is_stories = series[0].kind is SectionKind.STORY
         size = sum(len(section.lines) for section in series)
-        return len(series) > 1, not is_stories, size
+        return len(series) > 1, not is_stories, -series[0].place.level, size
 
     best = max(by_kind.values(), key=rank_series, default=[])
     parents = {section.heading for section in best}

@@ -57,7 +57,7 @@ _STUDY = compile_lazily(
 )
 _TEST_WORD = compile_lazily(r"\btests?\b|测试|測試|テスト", re.IGNORECASE)
 _FAILS_FIRST = compile_lazily(
-    r"\btests? (?:first|d.abord)|(?:must|should|they) fail\b(?! (?:on|if|when|with))|doi(?:ven)?t [ée]chouer"
+    r"\btests? (?:first|d.abord)|(?:must|should|they) fail\b(?! (?:if|when|with))|doi(?:ven)?t [ée]chouer"
     r"|(?:^|(?:write|add|create) (?:\w+ )?)failing (?:\w+ )?tests?|tests? qui [ée]chou|tests? \((?:tdd|red)"
     r"|失败的?测试|测试先行|測試優先|失敗するテスト|テストファースト",
     re.IGNORECASE,
@@ -77,10 +77,11 @@ _FURTHER_FILE = compile_lazily(r"`?(?:,? and|,? et|,| \+) `?([\w./-]+\.\w+)")
 def is_only_check(title: str, details: Sequence[str] = ()) -> bool:
     """Return whether the piece with this ``title`` only checks or commits what other pieces did."""
     title, *steps = map(strip_section_name, (title, *details))
-    if any(map(_CHANGE.search, (title, *steps))):
+    has_changes = any(map(_CHANGE.search, steps))
+    if _CERTAIN_CHECK.match(title) and not _CHANGE.search(title):
+        return not (has_changes and title.lower().startswith("validat"))  # It may be that of input.
+    if has_changes or _CHANGE.search(title) or _IMPLEMENTATION.search(title):
         return False
-    if _CERTAIN_CHECK.match(title):
-        return True
     may_be_check = _CHECK_WORD.search(title) and not _AUTOMATED_TESTS.search(title)
     return bool(may_be_check) and any(map(_CHECKING_STEP.match, steps))
 

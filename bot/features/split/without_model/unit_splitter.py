@@ -1,0 +1,226 @@
+"""Turns the open units of a plan into proposed issues, without a model. Pure."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import Passage, ProposedIssue
+from bot.features.split.left_out import render_as_code
+from bot.features.split.lookups import map_open_lines_to_starts
+from bot.features.split.passages.ranges import join_ranges
+from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.texts import TEXTS
+from bot.features.split.verify import MAX_NEEDS_PER_ISSUE
+from bot.features.split.without_model.line_order import LineGroup, LineOrder
+from bot.features.split.without_model.plan_lines import join_rows_that_fit, render_first_names
+from bot.features.split.without_model.share_order import order_shares, renumber_order
+from bot.features.split.without_model.shares import FilesByRepo, Share, ShareFinder
+from bot.features.split.without_model.titles import render_inert_line, render_title
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
+from bot.text.plan.details import SourceExcerpt
+from bot.text.plan.units.finder import find_units
+from bot.text.plan.units.unit import UnitKind
+from bot.text.templates import Markdown
+from bot.vocabulary import FactId, IssueId, RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class UnitIssues:
+    """The issues that are proposed for a plan's open units, with remarks for the approver."""
+
+    issues: tuple[ProposedIssue, ...]
+    remarks: tuple[Markdown, ...]
+    held: frozenset[str]
+    """The keys of the issues to propose unticked. The remarks say why."""
+    possible_duplicates: Mapping[str, IssueId]
+    """The existing work that an issue may repeat, by the issue's key."""
+
+
+class UnitSplitter:
+    """Proposes the issues for the plan of one brief."""
+
+    def __init__(self, brief: Brief, audience: Audience) -> None:
+        self._plan = brief.target
+        self._audience = audience
+        self._say = TEXTS[audience.language]
+        self._whole = read_whole_plan(self._plan, audience)
+        self._units = find_units(self._whole.text)
+        self._layout = self._units.layout
+        self._finder = ShareFinder(self._plan, self._whole, self._units, audience)
+        self._plan_lines = self._finder.plan_lines
+        self._line_by_id = {
+            line: self._whole.find_line_at(start)
+            for line, start in map_open_lines_to_starts(brief, audience).items()
+        }
+
+    def list_repos_with_new_files(self) -> list[RepoId]:
+        """List the repositories in which the open work creates files."""
+        shares = self._finder.list_shares({}, ())
+        return sorted(
+            {
+                share.destination.repo
+                for share in shares
+                if self._finder.list_created_paths(share.lines)
+            }
+        )
+
+    def split(self, similar_work: Mapping[FactId, IssueId], files: FilesByRepo) -> UnitIssues:
+        """Propose an issue for each share. The lines that resemble ``similar_work`` are listed last."""
+        similar = {
+            number: similar_work[line]
+            for line, number in self._line_by_id.items()
+            if line in similar_work
+        }
+        shares = self._finder.list_shares(files, similar)
+        order = self._build_order(shares)
+        shares.sort(key=lambda share: share.destination.apart in similar)
+        keys = {share.group: f"N{number}" for number, share in enumerate(shares, start=1)}
+        titles = Counter(
+            map(self._plan_lines.read_repo_and_title, self._finder.start_by_task.values())
+        )
+        issues = tuple(
+            replace(
+                self._make_issue(keys[share.group], share, titles),
+                needs=self._list_needs(share, order, keys),
+            )
+            for share in shares
+        )
+        held = [share.group for share in shares if self._is_held_back(share)]
+        waiting = order.list_groups_waiting_for(held)
+        existing = [share.group for share in shares if share.destination.exists]
+        remarks = [
+            remark for share in shares for remark in self._explain(keys[share.group], share, files)
+        ]
+        if waiting:
+            remarks.append(
+                self._say.waits_for_unticked(names=", ".join(keys[group] for group in waiting))
+            )
+        return UnitIssues(
+            issues=issues,
+            remarks=(*remarks, *self._plan_lines.list_remarks_on_plan()),
+            held=frozenset(keys[group] for group in (*held, *waiting, *existing)),
+            possible_duplicates={
+                keys[share.group]: similar[share.destination.apart]
+                for share in shares
+                if share.destination.apart in similar
+            },
+        )
+
+    def _build_order(self, shares: list[Share]) -> LineOrder:
+        open_items = {
+            line: [*filter(self._audience.work.is_open, items)]
+            for line, items in self._finder.items_by_line.items()
+        }
+        line_order = renumber_order(self._plan_lines.order, cache(self._whole.find_line_at))
+        return order_shares(
+            shares, line_order, {line: items for line, items in open_items.items() if items}
+        )
+
+    def _list_starts(self, share: Share) -> list[int]:
+        return [self._finder.start_by_task[task] for task in share.tasks]
+
+    def _is_held_back(self, share: Share) -> bool:
+        starts = self._list_starts(share)
+        return share.destination.is_postponed or any(map(self._plan_lines.is_held_back, starts))
+
+    def _list_needs(
+        self, share: Share, order: LineOrder, keys: Mapping[LineGroup, str]
+    ) -> tuple[str, ...]:
+        needs = [keys[group] for group in order.list_groups_before(share.group) if group in keys]
+        items = order.list_items_before(share.group)
+        for start in self._list_starts(share):
+            items += filter(None, self._plan_lines.resolve_dependency_names(start).values())
+        needs += (str(self._audience.render_short_name(item)) for item in dict.fromkeys(items))
+        return tuple(needs[-MAX_NEEDS_PER_ISSUE:])
+
+    def _explain(self, key: str, share: Share, files: FilesByRepo) -> Iterator[Markdown]:
+        """Yield the remarks on one issue, such as why it is not ticked."""
+        yield from self._plan_lines.list_remarks_on_lines(key, self._list_starts(share))
+        if share.destination.is_postponed:
+            yield self._say.postponed_line(key=key)
+        paths = self._finder.list_created_paths(share.lines)
+        if existing := [path for path in paths if path in files.get(share.destination.repo, ())]:
+            yield self._say.existing_files(
+                key=key, names=render_first_names(existing), is_ticked=not share.destination.exists
+            )
+
+    def _make_issue(
+        self, key: str, share: Share, titles: Counter[tuple[RepoId, str]]
+    ) -> ProposedIssue:
+        """Make the issue of ``share``, without its needs. ``titles`` counts the open lines by their words."""
+        if (start := self._find_only_line(share)) is not None:
+            is_ambiguous = titles[self._plan_lines.read_repo_and_title(start)] > 1
+            title = self._plan_lines.build_title(start, is_ambiguous=is_ambiguous)
+            rows = self._plan_lines.list_body_rows(start)
+            others = [task for task in share.tasks if self._finder.start_by_task[task] != start]
+            if others:
+                rows += ("", self._say.attached_lines(), "", *self._render_lines(others))
+        else:
+            title, rows = self._describe_unit(share)
+        lines = self._whole.lines
+        numbers = (
+            number for number in share.lines | self._units.context if lines[number - 1].strip()
+        )
+        return ProposedIssue(
+            key=key,
+            repository=str(self._audience.render_repo_name(share.destination.repo)),
+            title=title,
+            body=join_rows_that_fit(rows, self._say.rest_in_plan()),
+            skills=(),
+            needs=(),
+            quote="",
+            lines=tuple(line for line, number in self._line_by_id.items() if number in share.lines),
+            is_manual=share.destination.is_manual,
+            passages=join_ranges((Passage(number, number) for number in numbers), lines),
+        )
+
+    def _find_only_line(self, share: Share) -> int | None:
+        """Return the offset of the share's only task, if that says more about the work than the unit's title."""
+        unit = share.unit
+        tasks = [task for task in share.tasks if task not in unit.attached]
+        block = self._layout.block_at.get(tasks[0]) if len(tasks) == 1 else None
+        if block is None or block.place.is_heading:
+            return None
+        head = self._layout.block_at.get(unit.first)
+        is_section = unit.head is None or (head is not None and head.place.is_heading)
+        other_size = self._layout.count_filled_lines(unit.lines - unit.attached - {*block.lines})
+        says_more = unit.kind is UnitKind.TASK or (other_size > 1 and not block.place.has_box)
+        if is_section and share.is_whole_unit and (says_more or unit.head is None):
+            return None
+        return self._finder.start_by_task[block.first]
+
+    def _describe_unit(self, share: Share) -> tuple[str, list[str]]:
+        """Return the title of a share that is named after its unit, and the rows of its body."""
+        unit = share.unit
+        source = self._layout.source
+        if unit.head is None:
+            source = self._audience.get_title_text(self._plan) or self._whole.lines[unit.first - 1]
+            title = SourceExcerpt(source.replace("`", ""), 0, len(source))
+        else:
+            _, hint = self._plan_lines.choose_repository(
+                self._layout.details.list_repository_hints(unit.head)
+            )
+            title = hint.title if hint else self._layout.details.read_title(unit.head)
+        if unit.head is None and share.is_whole_unit:
+            opening = self._say.whole_body()
+        else:
+            opening = self._say.unit_body(words=render_as_code(title.words))
+        lines = share.lines - unit.summaries - ({unit.first} if unit.head else set())
+        tasks = [task for task in share.tasks if task in lines and task in self._layout.block_at]
+        has_own_tasks = not unit.attached.issuperset(tasks)
+        rows = self._render_lines(tasks if has_own_tasks else sorted(lines))
+        return render_title(title, None, source), [opening, "", *rows]
+
+    def _render_lines(self, numbers: Sequence[int]) -> list[str]:
+        """Render the lines with these ``numbers`` as the rows of a list."""
+        rows = []
+        for block in self._layout.list_blocks_at(numbers):
+            place = block.place
+            end = place.cells[-1].line.end if place.cells else place.line.end
+            excerpt = SourceExcerpt(block.words, place.line.start, end)
+            if block.words and block is not self._layout.title:
+                rows.append(f"- {render_inert_line(excerpt, self._layout.source)}")
+        return rows

@@ -1,0 +1,87 @@
+"""A split without a model files one issue for each unit, and the plan counts it as one piece."""
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.work.plan import list_entries_keeping_plan_open
+from bot.work.status import build_work_for_readers
+from tests.features.split.shapes_of_plans_harness import read_issues, read_needs
+from tests.features.split.split_harness import HERE, WAZAA, SplitHarness, start_with_split_proposal
+
+PLAN = """Amounts are whole cents.
+
+## Phase 1: Store
+- [ ] Export Loan from loans/__init__.py
+- [ ] Add its table
+## Phase 2: Lend
+1. Lend a book
+2. Commit
+
+Also:
+- Mind holidays
+## Planning
+| Sprint | Tasks | Status |
+|---|---|---|
+| Sprint 1 | Storage | to do |
+## Git rules
+- [ ] One subject for each commit
+"""
+
+
+def test_filed_units_are_all_the_work_and_a_second_split_proposes_only_a_new_line():
+    world = start_with_split_proposal(PLAN)
+    assert "loans/__init__.py" in read_issues(world)[0].body
+    world.tell("/ecos approve")
+
+    assert world.counts() == (2, 0)
+    assert all(
+        "whole cents" in issue.body and "One subject" in issue.body for issue in world.filed()
+    )
+    world.rewrite("anna", HERE, PLAN.replace("its table\n", "its table\n- [ ] Index it\n"))
+    world.tell("/ecos split")
+    assert read_needs(world) == {"Index it": []}
+    assert not list_entries_keeping_plan_open(
+        world.id(HERE), build_work_for_readers(world.state, None)
+    )
+
+
+@pytest.mark.long
+def test_new_section_in_prose_waits_for_the_filed_one_before_it():
+    plan = "## タスク1：貸出\n本を貸す。\n## タスク2：返却\n本を返す。\n"
+    world = start_with_split_proposal(plan)
+    world.tell("/ecos approve")
+    world.rewrite("anna", HERE, f"{plan}## タスク3：延滞\n料金を取る。")
+    world.tell("/ecos split")
+
+    assert [*read_needs(world).values()] == [[f"WAZAA#{world.filed()[-1].at.number}"]]
+
+
+@pytest.mark.long
+def test_phases_whose_tasks_wait_for_each_other_become_one_issue():
+    world = start_with_split_proposal(
+        "## Phase 1\n- [ ] T01 Read\n- [ ] T02 Sort (depends on T03)\n"
+        "## Phase 2\n- [ ] T03 Count (depends on T01)"
+    )
+
+    assert [issue.lines for issue in read_issues(world)] == [("2", "3", "5")]
+
+
+@pytest.mark.long
+def test_line_that_creates_an_existing_file_is_unticked_and_holds_nothing_up():
+    world = SplitHarness()
+    world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
+    world.rewrite(
+        "anna", HERE, "## Phase 1\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire"
+    )
+
+    assert "N1 is not ticked: it creates `a.py`" in world.tell("/ecos split")
+    assert [*read_needs(world)] == ["Créer `b.py`", "Lire"]
+
+
+@pytest.mark.long
+def test_row_is_named_by_the_cell_before_its_files():
+    world = start_with_split_proposal(
+        "## Plan\n| Priority | Rule | Files |\n|---|---|---|\n| P1 | Lowest stock | `a.yml` |"
+    )
+
+    assert [*read_needs(world)] == ["P1 Lowest stock"]

@@ -1,0 +1,88 @@
+"""Which units a plan has, in which order, and which text they share."""
+
+import pytest
+
+from bot.text.plan.units.finder import find_units
+from bot.text.plan.units.wording import list_created_paths
+
+PROSE = "A loan lasts three weeks.\n" * 30
+TODOS = """---
+todos:
+  - id: store
+    content: Store loans
+    status: completed
+  - id: lend
+    content: "Lend: one
+      book"
+  - id: fine
+    content: Charge fines
+    dependencies:
+      - store
+  - id: fax
+    content: Send a fax
+    status: cancelled
+---
+# Loans
+- [ ] Count in days
+"""
+
+
+def read_order(text):
+    """Map the title of each open unit to the positions of the units that it waits for."""
+    plan = find_units(text)
+    return {
+        unit.head.words if unit.head else "whole": sorted(
+            {plan.units.index(other) + 1 for other in unit.after or ()}
+        )
+        for unit in plan.open_units
+    }
+
+
+@pytest.mark.parametrize(
+    ("text", "titles"),
+    [
+        ("## Task 1: A\n**Steps:**\n1. Open\n2. Shut\n## Task 2: B", ["Task 1: A", "Task 2: B"]),
+        ("## Phase 1\n### Task 1\n### Task 2\n## Phase 2", ["Task 1", "Task 2", "Phase 2"]),
+        ("## 第一阶段：借书\n文\n## 第二阶段：还书\n文", ["第一阶段：借书", "第二阶段：还书"]),
+        ("- [ ] 1. A\n- [ ] 1.1 B\n- [ ] 2. Checkpoint - all green\n- [ ] 3. C", ["1. A", "3. C"]),
+        ("- [ ] Write failing tests\n- [ ] Lend\n- [ ] Run the tests\n- [ ] Commit", ["Lend"]),
+        ("- [ ] Validate the card\n- [ ] Run jobs daily", ["Validate the card", "Run jobs daily"]),
+        ("## Phase 1: Tests first\n- [ ] Loan test\n## Phase 2\n- [ ] Lend", ["Phase 2"]),
+        ("- [ ] Lend\n## Git rules\n- [ ] Rebase\n## Business rules\n- [ ] Fine", ["Lend", "Fine"]),
+        ("# Story 1.2: Loans\n## Task 1\n- [ ] A\n## Task 2\n- [ ] B", ["whole"]),
+        ("## 1. Store\n- [ ] 1.1 A\n## 2. Show\n- [ ] 2.1 B", ["whole"]),
+        (f"# Loans\n## 1. Design\n{PROSE}## 2. Next steps\n1. Agree\n2. Begin", ["whole"]),
+        ("".join(f"## {name}\n" + "- [ ] Sort\n" * 8 for name in ("In", "Up")), ["In", "Up"]),
+        ("- [x] Lend", []),
+    ],
+)
+def test_unit_is_the_one_that_the_author_meant(text, titles):
+    assert [*read_order(text)] == titles
+
+
+def test_task_is_found_beyond_the_limits_of_the_parser():
+    assert read_order(f"## Task 1\n{PROSE * 100}## Task 2") == {"Task 1": [], "Task 2": [1]}
+
+
+@pytest.mark.parametrize(
+    ("ending", "needs"),
+    [
+        ("", [1, 2]),
+        (" (in parallel)", [1]),
+        ("\n**Depends on:** Task 1", [1]),
+        ("\nDepends on: none", []),
+        ("\n## Order\n- Task 3: after Task 1, in parallel with Task 2", [1]),
+    ],
+)
+def test_units_run_in_the_order_of_the_text_unless_the_plan_says_otherwise(ending, needs):
+    assert [*read_order(f"## Task 1\n## Task 2\n## Task 3{ending}").values()] == [[], [1], needs]
+
+
+def test_open_tasks_of_the_front_matter_are_the_units_and_share_the_body():
+    assert read_order(TODOS) == {"Lend: one book": [1], "Charge fines": [1]}
+    assert {17, 18} <= find_units(TODOS).context
+
+
+def test_line_creates_a_file_only_if_the_file_is_its_object():
+    assert list_created_paths("T001 Créer a/b.py et c.py") == ["a/b.py", "c.py"]
+    assert list_created_paths("Create a form in a/b.py") == []
