@@ -53,6 +53,7 @@ def read_order(text):
         ("## 1. Store\n- [ ] 1.1 A\n## 2. Show\n- [ ] 2.1 B", ["whole"]),
         (f"# Loans\n## 1. Design\n{PROSE}## 2. Next steps\n1. Agree\n2. Begin", ["whole"]),
         ("".join(f"## {name}\n" + "- [ ] Sort\n" * 8 for name in ("In", "Up")), ["In", "Up"]),
+        ("## Phase 1\n- [ ] A\n- [ ] B\n## Phase 2\n- [ ] C", ["A", "B", "C"]),
         ("- [x] Lend", []),
     ],
 )

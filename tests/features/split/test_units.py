@@ -59,7 +59,7 @@ def test_new_section_in_prose_waits_for_the_filed_one_before_it():
 @pytest.mark.long
 def test_phases_whose_tasks_wait_for_each_other_become_one_issue():
     world = start_with_split_proposal(
-        "## Phase 1\n- [ ] T01 Read\n- [ ] T02 Sort (depends on T03)\n"
+        "## Phase 1: Input\n- [ ] T01 Read\n- [ ] T02 Sort (depends on T03)\n"
         "## Phase 2\n- [ ] T03 Count (depends on T01)"
     )
 
@@ -71,7 +71,9 @@ def test_line_that_creates_an_existing_file_is_unticked_and_holds_nothing_up():
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
     world.rewrite(
-        "anna", HERE, "## Phase 1\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire"
+        "anna",
+        HERE,
+        "## Phase 1: Socle\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire",
     )
 
     assert "N1 is not ticked: it creates `a.py`" in world.tell("/ecos split")

@@ -25,6 +25,7 @@ from bot.text.plan.units.finder import find_units
 from bot.text.plan.units.unit import UnitKind
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
+from bot.work.graph import find_reachable
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,10 +132,14 @@ class UnitSplitter:
     ) -> tuple[str, ...]:
         needs = [keys[group] for group in order.list_groups_before(share.group) if group in keys]
         items = order.list_items_before(share.group)
+        if share.unit.after:  # Of a chain of filed units, the last one is enough.
+            list_awaited = self._audience.work.list_awaited_items
+            implied = {other for item in items for other in find_reachable(item, list_awaited)}
+            items = [item for item in items if item not in implied]
         for start in self._list_starts(share):
             items += filter(None, self._plan_lines.resolve_dependency_names(start).values())
         needs += (str(self._audience.render_short_name(item)) for item in dict.fromkeys(items))
-        return tuple(needs[-MAX_NEEDS_PER_ISSUE:])
+        return tuple(needs[:MAX_NEEDS_PER_ISSUE])
 
     def _explain(self, key: str, share: Share, files: FilesByRepo) -> Iterator[Markdown]:
         """Yield the remarks on one issue, such as why it is not ticked."""
@@ -212,6 +217,11 @@ class UnitSplitter:
         tasks = [task for task in share.tasks if task in lines and task in self._layout.block_at]
         has_own_tasks = not unit.attached.issuperset(tasks)
         rows = self._render_lines(tasks if has_own_tasks else sorted(lines))
+        is_split_off = share.destination.exists or share.destination.after_step
+        if (
+            tasks and is_split_off and not share.is_whole_unit
+        ):  # Another issue has the unit's title.
+            title = replace(title, words=f"{title.words}: {self._layout.block_at[tasks[0]].words}…")
         return render_title(title, None, source), [opening, "", *rows]
 
     def _render_lines(self, numbers: Sequence[int]) -> list[str]:

@@ -17,7 +17,7 @@ from bot.text.plan.steps import (
 from bot.text.plan.table import has_status_owner_or_dependency_column, is_dependency_column
 from bot.text.plan.units import surroundings
 from bot.text.plan.units.layout import Block, PlanLayout
-from bot.text.plan.units.names import SectionKind, SectionName
+from bot.text.plan.units.names import SectionKind, SectionName, strip_section_name
 from bot.text.plan.units.order import order_units
 from bot.text.plan.units.sections import MAX_UNGROUPED_TASKS, find_work_sections, has_numbered_boxes
 from bot.text.plan.units.unit import PlanUnits, Unit, UnitKind
@@ -65,6 +65,16 @@ def _convert_front_matter_tasks(tasks: Sequence[FrontMatterTask], layout: PlanLa
     return units
 
 
+def _do_phases_only_order(sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
+    """Return whether a short checklist stands in phases that have a number, but no subject of their own."""
+    return 0 < len(listed) <= MAX_UNGROUPED_TASKS and all(
+        section.kind is SectionKind.PHASE
+        and section.has_boxes
+        and not strip_section_name(section.words).partition("(")[0]
+        for section in sections
+    )
+
+
 class _UnitFinder:
     """Chooses the units in the body of one plan."""
 
@@ -81,7 +91,7 @@ class _UnitFinder:
             return self._make_whole_unit(UnitKind.TASK)
         if not self._has_items and self._is_single_change(sections, listed):
             return self._make_whole_unit(UnitKind.GROUP)
-        if self._is_table_with_dependencies(listed):
+        if self._is_table_with_dependencies(listed) or _do_phases_only_order(sections, listed):
             units = listed
         elif sections:
             units = self._add_work_outside(self._convert_sections(sections), listed)
@@ -220,18 +230,21 @@ class _UnitFinder:
                 hosts[-1].summaries |= other.lines
             elif other.is_open:
                 others.append(other)
-        return units + self._group_by_heading(others, taken)
+        further = self._group_by_heading(others, taken)
+        for unit in units:
+            unit.summaries.difference_update(*(other.lines for other in further))
+        return units + further
 
     def _is_further_work(self, unit: Unit) -> bool:
         """Return whether a line outside the plan's numbered sections is work that they do not have."""
         block = self._layout.block_at[unit.first]
+        heading = None if block.heading is self._layout.title else block.heading
+        if heading and is_about_checks(heading.words):
+            return block.has_item
         if not surroundings.is_for_agents(unit, self._layout):
             return True
-        heading = block.heading
-        if not block.has_boxes or heading is None or heading is self._layout.title:
+        if not block.has_boxes or heading is None:
             return block.has_boxes
-        if is_about_checks(heading.words):
-            return False
         is_task = TASK_ID.match(block.words) or asks_for_change(block.words)
         return bool(is_task or announces_steps(heading.words))
 

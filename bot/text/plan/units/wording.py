@@ -67,7 +67,7 @@ _IMPLEMENTATION = compile_lazily(
 )
 _CREATED_FILE = compile_lazily(
     r"(?:(?:files?|fichiers?) ?: )?(?:create|cr[ée]er|cr[ée]ation(?: d[eu])?|new file|创建|新建|建立)"
-    r"(?: (?:the|an?|new|le|un|nouveau|file|fichier|module|script))* ?[:：]? ?`?(?:\./)?"
+    r"(?: (?:the|an?|new|le|un|nouveau|file|fichier|module|script)(?=[ :]))* ?[:：]? ?`?(?:\./)?"
     r"(?P<path>[\w./@\[\]-]*\w)",
     re.IGNORECASE,
 )
