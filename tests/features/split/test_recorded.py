@@ -58,4 +58,5 @@ async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> N
                 assert (pulls[first].merged_at or 0) <= pulls[then].created_at
             assert "le nombre de messages perdus" in lab.scripts.starts(items["N4"])[0].prompt
             (roll_up,) = (comment for comment in lab.comments(PLAN) if "<!-- ecos:links" in comment)
-            assert "7 of 7 done" in roll_up  # six lines, and the coordinated issue
+            assert "3 of 3 done" in roll_up  # two lines, and the coordinated issue
+            assert "outside the total: 4 of 4 ticked" in roll_up
