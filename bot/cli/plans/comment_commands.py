@@ -58,6 +58,11 @@ class _FreeFormCommand(click.Command):
 
     usage = ""
 
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        # Without the space, click would find the option -h in a text such as "- [ ] Show it".
+        words = [f" {word}" if re.match(r"-+\s", word) else word for word in args]
+        return super().parse_args(ctx, words)
+
     def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
         return ["[OPTIONS]", *self.usage.split()]
 

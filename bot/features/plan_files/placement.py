@@ -39,7 +39,8 @@ def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State
         return visible_by_name.get(name.casefold())
 
     named = find_named_repositories(typed.text, resolve_visible)
-    mentioned = {repo for _, repo in find_repository_words(typed.text, resolve_visible)}
+    words = f"{typed.text} {typed.text.replace('/', ' ')}"  # A path or an address shows a name too.
+    mentioned = {repo for _, repo in find_repository_words(words, resolve_visible)}
     repos = [_require_repository(name, usable_by_name) for name in typed.repositories]
     repos = repos or [repo for repo in named if repo in usable]
     if not repos:

@@ -131,7 +131,10 @@ async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, cap
 async def test_sentence_never_makes_a_private_name_public(tmp_path, capfd):
     async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as bench:
         await bench.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=WEB)
-        for arguments in ((SENTENCE, "--repository", "web"), ("show what api knows in web",)):
+        for arguments in (
+            (SENTENCE, "--repository", "web"),
+            ("copy https://github.com/shop/api/issues/3 to web",),
+        ):
             code, said = await bench.split(*arguments, "--yes")
             assert (code, "private name shop/api" in said) == (1, True), said
         assert not bench.store.issues
