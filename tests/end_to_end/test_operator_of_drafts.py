@@ -124,7 +124,7 @@ async def test_cli_can_propose_approve_and_undo_a_split(
         before = {*life.world.store.issues}
 
         proposed = await run_cli_and_settle(life, replica, "split", "WAZAA#29")
-        assert "No model was used: ecos proposes one issue for each open line" in proposed
+        assert "No model was used: ecos proposes one issue for each open task" in proposed
         draft = re.search("ecos approve ([0-9a-f]{8})", proposed)
         assert draft
         assert "are being filed" in await run_cli_and_settle(life, replica, "approve", draft[1])

@@ -65,9 +65,7 @@ def test_split_proposes_no_issue_for_a_line_that_references_an_unlinked_issue() 
 def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     world = start_with_split_proposal(rules=build_test_policy(agent_rules={"label": "agent-ready"}))
     text = world.list_reply_texts(HERE)[-1]
-    assert (
-        "No model was used: ecos proposes one issue for each open line that has none yet." in text
-    )
+    assert "No model was used: ecos proposes one issue for each open task" in text
     assert "- [x] N1 `Load tests by anna`\n- [x] N2 `Latency report" in text
     assert "```mermaid" in text
     assert (world.filed(), world.counts()) == ([], (5, 4))
@@ -213,7 +211,7 @@ def test_split_files_nothing_for_a_changed_plan_a_prose_plan_or_a_pull_request()
     world = start_with_split_proposal()
     world.rewrite("anna", HERE, "Only prose.")
     assert "the plan has changed" in world.tell("/ecos approve")
-    assert "Without a language model" in world.tell("/ecos split")
+    assert "Do all that the plan asks for" in world.tell("/ecos split")
     assert "Only an open issue" in world.tell("/ecos split WAZAA#30")
     assert not world.filed()
 
@@ -476,7 +474,7 @@ def test_split_falls_back_to_one_issue_per_line_and_says_why_when_the_model_fail
 ) -> None:
     text = start_with_crew_answer(finished).list_reply_texts(HERE)[-1]
 
-    assert "No model was used: ecos proposes one issue for each open line" in text
+    assert "No model was used: ecos proposes one issue for each open task" in text
     assert why in text
     assert len(comment.parse_proposal(text).issues) == 3
 
