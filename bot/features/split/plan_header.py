@@ -18,6 +18,7 @@ from bot.text.plan.line_hierarchy import (
 )
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.text.plan.steps import is_done_cancelled_or_archived_status
+from bot.text.plan.units.finder import find_units
 from bot.text.relations import build_grammar_settings, normalize_words
 
 MAX_AWAITED_PLANS = 20
@@ -61,7 +62,9 @@ def is_plan(source: str) -> bool:
     names = [normalize_words(name.replace("_", " ")) for name in (title, front_matter.get("type"))]
     if _PLACEHOLDER.search(title) or any(map(_DECISION_RECORD_TITLE.match, names)):
         return False
-    return any(not place.is_heading for place in places) or lists_work(source)
+    if any(not place.is_heading for place in places) or lists_work(source):
+        return True
+    return bool(find_units(source).units)  # Its work may be in tags or in the front matter.
 
 
 def lists_work(source: str) -> bool:

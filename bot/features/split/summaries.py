@@ -1,14 +1,39 @@
-"""Shortens the bodies of proposed issues, so that all issues fit into one comment. Pure."""
+"""Shortens the bodies of proposed issues, so that a proposal loses no issue for its summary. Pure."""
 
 import re
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 
+from bot.crews.brief import Brief
+from bot.crews.proposal import ProposedIssue
+from bot.features.drafts.proposal_check import find_text_flaw
 from bot.features.split.comment import WrittenIssue
+from bot.features.split.names import resolve_repository_name
+from bot.features.split.text_check import TextChecker
 from bot.features.split.wording import read_rendered_markdown
+from bot.orchestrator.say.audience import Audience
 
 _BODY_LIMITS = (1_600, 1_200, 900, 700, 500, 300, 150, 0)
 """The lengths that are tried in turn, in code points."""
+
+
+def remove_flawed_lines(issue: ProposedIssue, brief: Brief, audience: Audience) -> ProposedIssue:
+    """Return an issue that ecos made from the plan, without the lines that a body may not have.
+
+    Its passages still have them.
+    """
+    repo = resolve_repository_name(issue.repository, audience)
+    if repo is None or not issue.passages:
+        return issue
+    readers = replace(audience, where=audience.state.repositories[repo].snapshot)
+    checker = TextChecker(brief, audience, lambda _text, _repo: False, by_model=False)
+
+    def is_sound(text: str) -> bool:
+        return not (find_text_flaw(text) or any(checker.find_flaws(text, readers)))
+
+    if is_sound(issue.body):
+        return issue
+    return replace(issue, body="\n".join(filter(is_sound, issue.body.split("\n"))))
 
 
 def list_shorter_forms(

@@ -21,7 +21,7 @@ from bot.features.split.passages.copying import do_passages_add_to
 from bot.features.split.passages.coverage import PlanCoverage
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.repositories import list_given_repositories
-from bot.features.split.summaries import list_shorter_forms
+from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import CheckedIssue, VerifiedProposal, drop_issue, verify_proposal
 from bot.features.split.wish import get_unticked_titles
@@ -122,10 +122,9 @@ class _ProposalRenderer:
         """
         split = UnitSplitter(self._brief, self._audience).split(self._find_similar_work(), files)
         signature = Markdown("\n\n").join((signature, *split.remarks))
-        brief = replace(self._brief, text=self._source)
-        verified = verify_proposal(
-            Proposal(split.issues, ()), brief, self._audience, by_model=False
-        )
+        brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
+        issues = tuple(remove_flawed_lines(issue, brief, self._audience) for issue in split.issues)
+        verified = verify_proposal(Proposal(issues, ()), brief, self._audience, by_model=False)
         return self.render(verified, signature, split.possible_duplicates, split.held)
 
     def _find_similar_work(self) -> dict[FactId, IssueId]:

@@ -8,7 +8,10 @@ from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, Passage, Proposal
 from bot.features.split.comment import parse_proposal
 from bot.features.split.passages.filed import follow_lines
+from bot.features.split.passages.tables import PlanVersion
+from bot.features.split.passages.whole_plan import read_plan_version
 from bot.features.split.wording import read_rendered_markdown
+from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -22,6 +25,7 @@ from tests.features.split.split_harness import (
     SplitHarness,
     long,
     start_with_crew_answer,
+    start_with_split_proposal,
 )
 from tests.replica.harness import build_test_policy
 
@@ -148,3 +152,19 @@ def test_split_beyond_the_limit_is_refused_and_proposes_nothing():
 
     assert "needs 51 issues, but a proposal has at most 50" in world.list_reply_texts(HERE)[-1]
     assert not any("N1" in reply for reply in world.list_reply_texts(HERE))
+
+
+def test_note_of_a_text_written_with_a_users_token_is_no_part_of_the_plan():
+    description = append_seal("Add a meter.", "Written by ecos.", b"key", 1, "/issues")
+
+    assert read_plan_version(PlanVersion("id"), {"id": description}.get).text == "Add a meter."
+
+
+@long
+def test_task_whose_words_a_proposal_may_not_show_is_filed_with_them():
+    words = "Call `handlers[]()` for each rate."
+    world = start_with_split_proposal(f"## Task 1: Count\n\n{words}\n\n## Task 2: Show\n\nDraw it.")
+
+    world.tell("/ecos approve")
+
+    assert [words in issue.body for issue in world.filed()] == [True, False]

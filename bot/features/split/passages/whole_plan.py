@@ -11,6 +11,7 @@ from functools import cached_property
 from itertools import zip_longest
 
 from bot.features.split.passages.tables import STORED_FILES, PlanVersion
+from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.record.text import TextLookup
 from bot.state.model import State
@@ -33,7 +34,7 @@ class WholePlan:
     """The whole text of a plan. All line numbers count from 1."""
 
     text: str
-    """The text with line feeds, and without hidden text, ecos's sections and the footer of a file."""
+    """The text with line feeds, and without hidden text, ecos's sections and its footers."""
     description: str
     """What people wrote in the master issue. The offsets of the plan's entries refer to it."""
     line_by_description_line: Mapping[int, int]
@@ -70,7 +71,9 @@ def get_plan_version(plan: IssueId, state: State) -> PlanVersion:
 def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
     """Return the whole text of one version of a plan. What is erased is missing from it."""
     description = strip_sections(get_text(version.description) if version.description else None)
-    lines = blank_hidden_text(normalize_newlines(description)).split("\n")
+    seal = find_seal(description)
+    unsealed = seal.before[: seal.note_span.start] + seal.after if seal else description
+    lines = blank_hidden_text(normalize_newlines(unsealed)).split("\n")
     numbered: Sequence[tuple[int | None, str]] = [*enumerate(lines, start=1)]
     is_outline = False
     stored_text = None
