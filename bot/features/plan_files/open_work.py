@@ -12,6 +12,7 @@ from bot.text.plan.units.finder import find_units
 from bot.text.plan.units.layout import PlanLayout
 from bot.text.plan.units.wording import asks_for_change
 
+_TAG = re.compile(r"<[^<>]*>")
 _GOAL_HEADING = re.compile(
     r"\b(?:goal|objecti(?:ve|f)|but|requirement|exigence|besoin|solution|proposal|proposition)s?\b"
     r"|\b(?:design|conception|approach|proposed)\b|目[标標的]|需求|方案|[设設][计計]|要件|実装",
@@ -63,5 +64,5 @@ def _asks_for_work(layout: PlanLayout) -> bool:
         or _GOAL_HEADING.search(section.words)
         for section in layout.sections
     )
-    lines = (line.lstrip("#-+*0123456789. \t") for line in layout.lines)
+    lines = (_TAG.sub("", line).lstrip("#-+*0123456789. \t") for line in layout.lines)
     return has_section or any(map(asks_for_change, lines)) or lists_work(layout.source)

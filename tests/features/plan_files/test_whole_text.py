@@ -9,6 +9,8 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Passage, Proposal
 from bot.features.claims.tools.arguments import MAX_CONTEXT_SIZE, Claim, Context
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed
+from bot.features.plan_files.master_issue import PlanFile
+from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.runs.arguments import MAX_CONTEXT_CHARS
 from bot.features.split.passages.tables import STORED_FILES
@@ -120,3 +122,9 @@ def test_changed_file_names_the_open_issue_only_if_its_passage_differs():
     assert "its passage has changed, first at `LIMIT" in world.split(
         FILE.replace("RATE_7 ", "LIMIT ")
     )
+
+
+def test_file_with_all_its_work_in_tags_is_a_plan():
+    plan = build_plan_text("a.md", "# Speed\n\n<task>\n<name>Add a meter</name>\n</task>")
+
+    assert require_work(PlanFile(plan, "a.md", 1, None, None), has_planner=False) == 1
