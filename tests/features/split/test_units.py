@@ -46,6 +46,13 @@ def test_filed_units_are_all_the_work_and_a_second_split_proposes_only_a_new_lin
 
 
 @pytest.mark.long
+def test_issue_names_the_closing_check_that_goes_with_it():
+    world = start_with_split_proposal("## Task 1: Lend\nOne book.\n## Task 2: Verify\nLook at it.")
+
+    assert read_issues(world)[0].body.endswith("These lines go with it:\n\n- Task 2: Verify")
+
+
+@pytest.mark.long
 def test_new_section_in_prose_waits_for_the_filed_one_before_it():
     plan = "## タスク1：貸出\n本を貸す。\n## タスク2：返却\n本を返す。\n"
     world = start_with_split_proposal(plan)

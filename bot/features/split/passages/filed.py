@@ -12,6 +12,7 @@ from bot.features.split.passages.whole_plan import WholePlan, read_plan_version
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.lazy_pattern import compile_lazily
+from bot.text.plan.units.finder import find_units
 from bot.vocabulary import IssueId
 
 MIN_REWORDING_SIMILARITY = 0.7
@@ -50,17 +51,19 @@ def find_changed_passages(
 ) -> dict[IssueId, str]:
     """Map each open issue whose passage has changed to the first line in which issue and plan now differ.
 
-    The plan's entries do not count, since their ticks and states change without changing the work.
+    The plan's entries do not count, since their ticks and states change without changing the work. Nor
+    does an addition to the text that all units share, which agents read in the plan.
     """
     stored = PLAN_ENTRIES.of(audience.state).get(plan)
     entries = (*stored.entries, *stored.criteria) if stored else ()
-    entry_lines = {whole.find_line_at(entry.start) for entry in entries}
+    ignored = {whole.find_line_at(entry.start) for entry in entries}
+    ignored |= find_units(whole.text).context
     changes = dict[IssueId, str]()
     for issue in _follow_issues(plan, whole, audience):
         snapshot = audience.state.items.get(issue.item)
         if snapshot and snapshot.body and audience.is_open(issue.item) and not whole.lacks_file:
             body = audience.words(snapshot.body) or ""
-            if line := next(_list_differences(issue, body, whole, entry_lines), None):
+            if line := next(_list_differences(issue, body, whole, ignored), None):
                 changes[issue.item] = line
     return changes
 

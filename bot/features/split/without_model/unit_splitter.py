@@ -215,14 +215,25 @@ class UnitSplitter:
             opening = self._say.unit_body(words=render_as_code(title.words))
         lines = share.lines - unit.summaries - ({unit.first} if unit.head else set())
         tasks = [task for task in share.tasks if task in lines and task in self._layout.block_at]
-        has_own_tasks = not unit.attached.issuperset(tasks)
-        rows = self._render_lines(tasks if has_own_tasks else sorted(lines))
+        own_tasks = [task for task in tasks if task not in unit.attached]
+        rows = self._render_lines(own_tasks or sorted(lines - unit.attached))
+        if attached := self._render_attached_lines(lines & unit.attached):
+            rows += ("", self._say.attached_lines(), "", *attached)
         is_split_off = share.destination.exists or share.destination.after_step
         if (
             tasks and is_split_off and not share.is_whole_unit
         ):  # Another issue has the unit's title.
             title = replace(title, words=f"{title.words}: {self._layout.block_at[tasks[0]].words}…")
         return render_title(title, None, source), [opening, "", *rows]
+
+    def _render_attached_lines(self, numbers: set[int]) -> list[str]:
+        """Render the headings and tasks among ``numbers``, also those of the front matter, as rows of a list."""
+        layout = self._layout
+        return [
+            f"- {render_inert_line(layout.details.read_title(entry), layout.source)}"
+            for entry in layout.entries
+            if layout.find_line_at(entry.start) in numbers
+        ]
 
     def _render_lines(self, numbers: Sequence[int]) -> list[str]:
         """Render the lines with these ``numbers`` as the rows of a list."""
