@@ -14,7 +14,7 @@ from bot.features.split import (
     texts,
     writes,
 )
-from bot.features.split.passages.copying import complete_outline, complete_passages
+from bot.features.split.copying import complete_outline, complete_passages
 from bot.features.split.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose

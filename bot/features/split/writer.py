@@ -13,12 +13,12 @@ from bot.features.drafts.proposal_check import find_placement_flaw, find_text_fl
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import comment
+from bot.features.split.copying import do_passages_add_to
+from bot.features.split.coverage import PlanCoverage
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.left_out import render_as_code, render_left_out_sections
 from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.names import resolve_repository_name
-from bot.features.split.passages.copying import do_passages_add_to
-from bot.features.split.passages.coverage import PlanCoverage
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.repositories import list_given_repositories
 from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines

@@ -9,6 +9,7 @@ from functools import partial
 from typing import Any
 
 from bot.features.split import comment
+from bot.features.split.copying import append_passages
 from bot.features.split.facts import SPLIT_ISSUES, SPLITS, Split, update_split_part
 from bot.features.split.names import list_destination_repos
 from bot.features.split.origin import (
@@ -18,7 +19,6 @@ from bot.features.split.origin import (
     render_hidden_details,
     strip_hidden_details,
 )
-from bot.features.split.passages.copying import append_passages
 from bot.features.split.passages.whole_plan import read_plan_version
 from bot.features.split.texts import TEXTS
 from bot.frozen import dataclass
