@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.text.plan.units.finder import find_units
-from bot.text.plan.units.wording import list_created_paths
+from bot.text.units.finder import find_units
+from bot.text.units.wording import list_created_paths
 
 PROSE = "A loan lasts three weeks.\n" * 30
 TODOS = """---

@@ -8,9 +8,9 @@ from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.split.plan_header import lists_work
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.plan.steps import announces_steps
-from bot.text.plan.units.finder import find_units
-from bot.text.plan.units.layout import PlanLayout
-from bot.text.plan.units.wording import asks_for_change
+from bot.text.units.finder import find_units
+from bot.text.units.layout import PlanLayout
+from bot.text.units.wording import asks_for_change
 
 _TAG = re.compile(r"<[^<>]*>")
 _GOAL_HEADING = re.compile(

@@ -18,8 +18,8 @@ from bot.text.plan.line_hierarchy import (
 )
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.text.plan.steps import is_done_cancelled_or_archived_status
-from bot.text.plan.units.finder import find_units
 from bot.text.relations import build_grammar_settings, normalize_words
+from bot.text.units.finder import find_units
 
 MAX_AWAITED_PLANS = 20
 _MAX_ENTRY_CHARS = 200

@@ -12,7 +12,7 @@ from bot.features.split.passages.whole_plan import WholePlan, read_plan_version
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.plan.units.finder import find_units
+from bot.text.units.finder import find_units
 from bot.vocabulary import IssueId
 
 MIN_REWORDING_SIMILARITY = 0.7

@@ -7,7 +7,7 @@ from itertools import combinations
 from bot.features.split.without_model.line_order import LineOrder
 from bot.features.split.without_model.shares import Share
 from bot.text.order.implied_order import TaskOrder
-from bot.text.plan.units.unit import Unit
+from bot.text.units.unit import Unit
 from bot.vocabulary import IssueId
 
 

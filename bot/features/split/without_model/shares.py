@@ -14,8 +14,8 @@ from bot.features.split.passages.whole_plan import WholePlan
 from bot.features.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed
-from bot.text.plan.units.unit import PlanUnits, Unit, UnitKind
-from bot.text.plan.units.wording import is_only_check, list_created_paths
+from bot.text.units.unit import PlanUnits, Unit, UnitKind
+from bot.text.units.wording import is_only_check, list_created_paths
 from bot.vocabulary import IssueId, RepoId
 from bot.work.listing import build_plan_entry_listing
 

@@ -21,9 +21,9 @@ from bot.features.split.without_model.titles import render_inert_line, render_ti
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.details import SourceExcerpt
-from bot.text.plan.units.finder import find_units
-from bot.text.plan.units.unit import UnitKind
 from bot.text.templates import Markdown
+from bot.text.units.finder import find_units
+from bot.text.units.unit import UnitKind
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.graph import find_reachable
 

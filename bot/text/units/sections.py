@@ -9,8 +9,8 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.no_work import is_rules_title, is_schedule_title
 from bot.text.plan.numbering import TASK_ID
 from bot.text.plan.steps import announces_steps
-from bot.text.plan.units.layout import Block, PlanLayout
-from bot.text.plan.units.names import SectionKind, strip_section_name
+from bot.text.units.layout import Block, PlanLayout
+from bot.text.units.names import SectionKind, strip_section_name
 
 MAX_UNGROUPED_TASKS = 15
 """The number of tasks beyond which the sections that contain them are the units."""

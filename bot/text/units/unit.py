@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 
 from bot.text.entries import OutlineEntry
-from bot.text.plan.units.layout import PlanLayout
+from bot.text.units.layout import PlanLayout
 
 
 class UnitKind(Enum):

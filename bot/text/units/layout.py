@@ -23,8 +23,8 @@ from bot.text.plan.line_hierarchy import (
     build_line_hierarchy,
     list_lines_except_front_matter_and_html,
 )
-from bot.text.plan.units.names import SectionKind, SectionName, read_section_name
 from bot.text.relations import build_grammar_settings
+from bot.text.units.names import SectionKind, SectionName, read_section_name
 
 _MAX_WORDS_CHARS = 400
 _BOLD_LINE = compile_lazily(r"\*\*[^*]{1,120}\*\* ?(?::|\([^()]*\):?)?\s*")

@@ -7,9 +7,9 @@ from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.no_work import is_rules_title, is_schedule_title
 from bot.text.plan.steps import has_manual_mark, is_manual_task, is_postponed
-from bot.text.plan.units.layout import Block, PlanLayout
-from bot.text.plan.units.unit import Unit
-from bot.text.plan.units.wording import is_about_checks, is_only_check, is_only_preparation
+from bot.text.units.layout import Block, PlanLayout
+from bot.text.units.unit import Unit
+from bot.text.units.wording import is_about_checks, is_only_check, is_only_preparation
 
 MAX_CONTEXT_CHARS = 25_000
 """The most text that is copied into every issue of a plan, in code points."""

@@ -15,13 +15,13 @@ from bot.text.plan.steps import (
     is_single_task_file,
 )
 from bot.text.plan.table import has_status_owner_or_dependency_column, is_dependency_column
-from bot.text.plan.units import surroundings
-from bot.text.plan.units.layout import Block, PlanLayout
-from bot.text.plan.units.names import SectionKind, SectionName, strip_section_name
-from bot.text.plan.units.order import order_units
-from bot.text.plan.units.sections import MAX_UNGROUPED_TASKS, find_work_sections, has_numbered_boxes
-from bot.text.plan.units.unit import PlanUnits, Unit, UnitKind
-from bot.text.plan.units.wording import asks_for_change, is_about_checks, is_only_check
+from bot.text.units import surroundings
+from bot.text.units.layout import Block, PlanLayout
+from bot.text.units.names import SectionKind, SectionName, strip_section_name
+from bot.text.units.order import order_units
+from bot.text.units.sections import MAX_UNGROUPED_TASKS, find_work_sections, has_numbered_boxes
+from bot.text.units.unit import PlanUnits, Unit, UnitKind
+from bot.text.units.wording import asks_for_change, is_about_checks, is_only_check
 
 MAX_LINES_AROUND_STEPS = 20
 """The most lines of other text beside which a shorter plain list is still the plan's work."""

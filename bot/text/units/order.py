@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.order.dependency_phrases import AFTER_PHRASE
 from bot.text.plan.steps import is_postponed
-from bot.text.plan.units.layout import Block, PlanLayout
-from bot.text.plan.units.names import SectionKind, SectionName, list_section_names
-from bot.text.plan.units.unit import Unit
 from bot.text.relations import strip_accents
+from bot.text.units.layout import Block, PlanLayout
+from bot.text.units.names import SectionKind, SectionName, list_section_names
+from bot.text.units.unit import Unit
 
 _PARALLEL = r"(?:(?:in |en )?parallele?|independ[ae]nte?s?|(?:in )?any (?:time|order))"
 _PARALLEL_MARK = compile_lazily(

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.plan.units.names import strip_section_name
+from bot.text.units.names import strip_section_name
 
 _CHANGE = compile_lazily(
     r"(?:^|\b(?:and|then|et|puis) |[:,&+] )(?:add|create|write|implement|update|modify|remove|delete|replace"
