@@ -13,7 +13,6 @@ from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
 from bot.config.variables import PLANNER_VARIABLE
-from bot.errors import UserMistake
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.operations import PREVIEW, WRITE
 from bot.features.split.planner_choice import choose_planning_profile
@@ -41,12 +40,7 @@ def split_file(
 
     The first of ``words`` names the file. The others are passed on to the ``split`` command.
     """
-    if len(options.repositories) > 1:
-        raise UserMistake(
-            "Nothing was written: a file takes one --repository, for its master issue. "
-            "The plan itself names the repositories of its work"
-        )
-    repository = next(iter(options.repositories), None)
+    repository = options.repositories[-1] if options.repositories else None
     file = parse_file_argument(words[0], repository, find_github_host(environment))
     file = replace(file, agent=options.agent)
     preview = call_as_operator(environment, PREVIEW, file)

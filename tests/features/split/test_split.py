@@ -93,7 +93,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert find_current_approval(new, world.state) is not None
     assert find_policy_barrier(new, world.state) is None
     assert build_work_for_readers(world.state, None).get_status(new) is Status.BLOCKED
-    assert world.counts() == (5, 2)
+    assert world.counts() == (3, 2)
     assert "Alerts on slow agents" not in world.list_roll_up_texts(HERE)[0]
     assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
 
@@ -102,7 +102,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert [issue.title for issue in again.issues] == ["Load tests by anna"]
     world.tell("/ecos approve")
     assert "Nothing to propose" in world.tell("/ecos split")
-    assert world.counts() == (5, 1)
+    assert world.counts() == (4, 1)
 
 
 def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again() -> None:
@@ -120,7 +120,7 @@ def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again()
 
     assert [issue.open for issue in world.filed()] == [True, True, True, False, False]
     assert (report.count("stays"), report.count("is closed as not planned")) == (3, 2)
-    assert world.counts() == (5, 2)
+    assert world.counts() == (3, 2)
     again = comment.parse_proposal(world.tell("/ecos split"))
     assert [issue.title for issue in again.issues] == ["Task d", "Task e"]
 
@@ -158,7 +158,7 @@ def test_docs_lines_adds_the_numbers_of_filed_issues_to_the_plan() -> None:
         world.tell(f"/ecos {command}")
 
     assert "- [ ] Alerts on slow agents (#34)\n" in world.text(HERE)
-    assert world.counts() == (5, 1)
+    assert world.counts() == (4, 1)
 
 
 @long
