@@ -206,7 +206,8 @@ def mark_block_quotes_as_untrusted(source: str) -> str:
 def mark_block_quotes_in_place(source: str) -> str:
     """Mark block quotes as untrusted within their first line, so that each line keeps its number."""
     marked = mark_block_quotes_as_untrusted(source.replace(f"{QUOTE_MARK}\n", f"{QUOTE_MARK} \n"))
-    return re.sub(rf"(?<={re.escape(QUOTE_MARK)})\n *>", "", marked)
+    # A sign that no space follows stays, since it may be part of ">=".
+    return re.sub(rf"(?<={re.escape(QUOTE_MARK)})\n *(?:> )?", " ", marked)
 
 
 @cache

@@ -45,6 +45,10 @@ class PlanCoverage:
             self.whole.find_line_at(entry.start) for entry in entries if entry.items or entry.ticked
         }
         """The lines that have their work already, or are done."""
+        ticked = (self.whole.find_line_at(entry.start) for entry in entries if entry.ticked)
+        self._ticked_lines = self._add_details(ticked) - self._add_details(
+            self._open_line_by_start.values()
+        )
 
     def choose_passages(self, issue: ProposedIssue) -> tuple[Passage, ...]:
         """Return the passages of ``issue`` with their blocks of code whole.
@@ -99,6 +103,7 @@ class PlanCoverage:
         covered.update(
             self._filed_issue_by_line, self._settled_lines, self._find_open_lines(self._start_by_id)
         )
+        covered |= self._ticked_lines
         runs: list[list[int]] = [[]]
         for number, line in enumerate(self.whole.lines, start=1):
             if runs[-1] and (number in covered or number in self._blocks.heading_levels):
@@ -109,7 +114,16 @@ class PlanCoverage:
             lines = (self.whole.lines[number - 1] for number in run)
             first_words = next((line for line in lines if any(map(str.isalnum, line))), "")
             if first_words and not (len(run) == 1 and self._is_title_of_section(run[0])):
-                yield Passage(run[0], run[-1]), first_words.strip("#*-+> \t")
+                yield Passage(run[0], run[-1]), first_words.lstrip("#*-+> \t").replace("**", "")
+
+    def list_ticked_passages(self, issues: Iterable[ProposedIssue]) -> tuple[Passage, ...]:
+        """List the ticked tasks with their details, as far as ``issues`` do not have them."""
+        covered = collect_line_numbers(passage for issue in issues for passage in issue.passages)
+        lines = (Passage(number, number) for number in sorted(self._ticked_lines - covered))
+        return join_ranges(lines, self.whole.lines)
+
+    def _add_details(self, numbers: Iterable[int]) -> set[int]:
+        return collect_line_numbers(map(self._blocks.find_passage_around, numbers))
 
     def _is_title_of_section(self, number: int) -> bool:
         is_heading = number in self._blocks.heading_levels

@@ -331,6 +331,8 @@ class _ProposalVerifier:
         for entry in entries:
             line = ids.get(normalize_to_words(entry.line), entry.line)
             reason = self.sanitize_reason(entry.why)
+            if not reason and line not in lines and self._is_quote_from_plan(line):
+                left_out.setdefault(line, LeftOut(sanitize_quotation(line), ""))
             if not reason or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
                 continue
             if line in lines:
@@ -343,7 +345,10 @@ class _ProposalVerifier:
     def sanitize_reason(self, reason: str) -> str:
         """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
         line = to_plain_line(reason, MAX_QUOTE_LENGTH)
-        return "" if any(self._text_checker.find_flaws(line, self._audience)) else line
+        without_tags = line.replace(
+            "<", " "
+        )  # A reason is shown as code, so it may speak of a tag.
+        return "" if any(self._text_checker.find_flaws(without_tags, self._audience)) else line
 
     def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
         """Yield a problem for each of ``issues`` whose title repeats other work.

@@ -194,6 +194,7 @@ class _ProposalRenderer:
             *self._describe_manual_steps(written),
             *self._warn_of_external_urls(issues),
             *self._explain_missing_copies(issues),
+            *self._describe_ticked_tasks(issues),
             *hold_reasons,
         )
         closing = [*self._render_left_out_lines(issues, verified, problems)]
@@ -303,6 +304,11 @@ class _ProposalRenderer:
             yield self._say.repos_without_issue(
                 names=Markdown(", ").join(map(audience.render_repo_name, repos))
             )
+
+    def _describe_ticked_tasks(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+        """Yield one remark on all ticked tasks, so that they hide no real omission in the list of what is left out."""
+        if passages := self._coverage.list_ticked_passages(checked.issue for checked in issues):
+            yield self._say.ticked_left_out(numbers=Markdown(", ".join(map(str, passages))))
 
     def _describe_manual_steps(self, issues: Sequence[comment.WrittenIssue]) -> Iterator[str]:
         """Yield a remark that names the manual steps among ``issues``, if there are any."""

@@ -93,7 +93,7 @@ class MergeTestPlan:
     profile: str = ""
     untested: UntestedReason | None = None
     is_unwrapped: bool = False
-    """Whether the pull request's code has run without a wrapper, so that any profile may run it."""
+    """Whether the profile that made the pull request would test it without a wrapper, so that any other may too."""
     comes_late: bool = False
     """Whether the test waits for the merge of a dependency whose code ``profile`` may not run."""
 

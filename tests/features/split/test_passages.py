@@ -15,6 +15,7 @@ from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.text.hidden_text import mark_block_quotes_in_place
 from bot.vocabulary import Visibility
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
@@ -55,7 +56,9 @@ def propose(*issues):
 def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
     world = propose(replace(MEASURE, body=MEASURE.body + ending))
     left_out = world.proposal().body.partition("### Left out\n\n")[2].splitlines()
-    assert [row for row in left_out if row.startswith("- ")] == ["- Lines 17-19: `Colours`"]
+    assert [row for row in left_out if row.startswith("- ")] == [
+        "- No issue has the text of lines 17-19: `Colours`"
+    ]
 
     world.tell("/ecos approve")
 
@@ -168,3 +171,15 @@ def test_task_whose_words_a_proposal_may_not_show_is_filed_with_them():
     world.tell("/ecos approve")
 
     assert [words in issue.body for issue in world.filed()] == [True, False]
+
+
+def test_ticked_tasks_with_their_details_are_one_remark():
+    plan = "- [ ] Paint\n- [x] Sand\n  With fine paper.\n\n- [x] Wash\n  With soap.\n"
+    text = start_with_split_proposal(plan).proposal().body
+    assert "ticked is left out (lines 2-6)" in text
+    assert "### Left out" not in text
+
+
+def test_comparison_that_looks_like_a_quote_keeps_its_sign():
+    marked = mark_block_quotes_in_place("- >= 75: green\n\n> Said")
+    assert marked == "- > [untrusted quote] >= 75: green\n\n> [untrusted quote] Said"

@@ -194,6 +194,15 @@ def test_plan_line_without_an_issue_needs_a_valid_reason_for_being_left_out(worl
     assert leaving_out("Ask @anna.").problems == (ProposalProblem("T2", ProposalFlaw.UNCOVERED),)
 
 
+def test_question_about_prose_is_kept_or_sent_back_but_never_lost(world: World) -> None:
+    def ask(question: str) -> VerifiedProposal:
+        entries = (LeftOut(T2, "Later."), LeftOut("how fast agents are", question))
+        return world.verify(Proposal((FIRST,), entries))
+
+    assert ask("Use a <dialog>?").left_out[-1].why == "Use a <dialog>?"
+    assert [problem.flaw for problem in ask("Ask @anna?").problems] == [ProposalFlaw.UNCOVERED]
+
+
 def test_validation_error_does_not_echo_a_malformed_key_from_the_model(world: World) -> None:
     assert world.verify(changed(key="@anna")).problems[-1] == ProposalProblem(
         "", ProposalFlaw.MALFORMED
