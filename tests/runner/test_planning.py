@@ -7,11 +7,15 @@ import pytest
 
 from bot.features.runs import arguments as runs
 from bot.features.runs.limits import build_budget
-from bot.features.runs.operations import REPORT_READING, SET, TAKE_READING
+from bot.features.runs.operations import LIST, REPORT_READING, SET, TAKE_READING
 from bot.features.runs.reading_arguments import ReportReading, TakeReading
 from bot.lab.runs.lab import PROFILE, TOKEN
+from bot.record.readings import InputFile
+from bot.runner.agents.profiles import SharedPaths
+from bot.runner.reading.attachments import Attachments, save_attachments
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
+from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.planning_harness import PLAN, PLAN_TEXT, build_answer, build_issue, open_planner
 
 pytestmark = pytest.mark.anyio
@@ -47,6 +51,7 @@ async def test_planner_reads_only_what_it_may_and_publishes_nothing(tmp_path):
         assert BY_AGENT in proposal
         assert "could not see the code of `vault`" in proposal
         assert "3| - [ ] Store the gift cards" in prompt
+        assert '"3| Store the gift cards"' in prompt
         assert "Draw the vouchers" in prompt
         assert "Cards never expire." in prompt
         assert "marmalade" not in prompt
@@ -173,6 +178,9 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     await bot.call(REPORT_READING, ReportReading(PROFILE, taken.grant.token, 9, 0.5))
     budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
     assert budget.find_runner_obstacle("laptop") == "daily_dollars"
+    listing = await bot.call(LIST, runs.List())
+    assert listing.can_go_on  # So the machine stays awake.
+    assert listing.profiles[0].is_planning
 
     await planner.lab.until(lambda: planner.lab.skip(6_000) or not planner.account.reading)
 
@@ -221,3 +229,58 @@ async def test_split_command_runs_the_agent_with_the_neighbours_of_the_file(tmp_
         assert "Keep cards in a table" in output
         assert (planner.records / "folder0/ecos-input/spec.md").is_file()
         assert "grace_period" not in await planner.read_reply()
+
+
+@pytest.mark.parametrize(
+    ("command", "dollars"),
+    [
+        ("touch ecos-trial.txt", 4),
+        pytest.param("touch ecos-trial.txt; exit 1", 4, marks=pytest.mark.long),
+        pytest.param("echo No gateway; exit 1", 0, marks=pytest.mark.long),
+    ],
+)
+async def test_agent_without_answer_or_cost_is_free_only_if_it_cannot_work(
+    planner, command, dollars
+):
+    planner.script(then=f"echo $BUDGET >> $0/budgets; {command}")
+    planner.machine.configure(limits={"daily_dollars": 4}, environment={"BUDGET": "{dollars}"})
+
+    assert FELL_BACK in await planner.split()
+
+    assert planner.account.today.cost == dollars * 1_000_000
+    assert sum(map(float, (planner.records / "budgets").read_text("utf-8").split())) <= 4
+
+
+async def test_local_file_is_not_quoted_in_a_private_repository_with_other_readers(planner):
+    files = Attachments((InputFile("spec.md", "Keep the grace_period."),), "shop/api")
+    save_attachments(planner.machine.parts.folder, PLAN, files)
+    leak = build_issue("N2", "Show the rest", "Print grace_period.", repository="vault")
+    planner.script(*[build_answer(build_issue(words="Store grace_period."), leak)] * 2)
+
+    proposal = await planner.split()
+
+    assert "Store grace_period" in proposal
+    assert "Print grace_period" not in proposal
+
+
+@pytest.mark.long
+async def test_planner_in_bubblewrap_sees_its_checkouts_but_not_the_bots_data(planner):
+    skip_without_bubblewrap()
+    planner.script(build_answer(), then="ls $0/.. > $0/visible")
+    planner.machine.configure(bubblewrap=SharedPaths(write=(str(planner.records),)))
+
+    assert BY_AGENT in await planner.split()
+
+    assert (planner.records / "folder0/web/README.md").is_file()
+    assert (planner.records / "visible").read_text("utf-8").split() == ["records", "runner"]
+
+
+@pytest.mark.long
+async def test_wrapper_of_a_planner_gets_only_folders_that_exist(planner):
+    script = 'while [ "$1" = -v ]; do test -d "$2" || exit 9; shift 2; done; WRAPPED=yes exec "$@"'
+    mounts = ("-v", "{workspace}", "-v", "{clone}", "-v", "{sibling}", "-v", "{files}")
+    planner.script(build_answer())
+    planner.machine.configure(wrapper=("sh", "-c", script, "wrapper", *mounts))
+
+    assert BY_AGENT in await planner.split()
+    assert "WRAPPED=yes" in (planner.records / "env").read_text("utf-8")

@@ -30,7 +30,22 @@ def test_local_files_of_a_hidden_repository_do_not_reach_the_agent(tmp_path, rep
     job = ReadingJob("draft", "kilo", "shop/api#1", (), (), ("shop/api",))
     save_attachments(folder, job.item, Attachments((InputFile("spec.md", "Été"),), repository))
 
-    assert len(load_attachments(folder, job)) == count
+    notices = []
+    assert len(load_attachments(folder, job, notices.append)) == count
+    assert len(notices) == 1 - count
+
+    folder.get_issue_files(job.item).attachments.write_bytes(b"{")
+    assert load_attachments(folder, job, notices.append) == ()
+    assert "cannot be read" in notices[-1]
+
+
+def test_user_is_told_of_each_neighbour_that_the_planner_does_not_get(tmp_path, capsys):
+    (tmp_path / "tasks.md").write_bytes(b"Add cards.")
+    (tmp_path / "spec.md").write_bytes(bytes(range(256)))
+    (tmp_path / "access.md").write_bytes(b"ghp_" + b"a1B2" * 9)
+
+    assert collect_neighbours(str(tmp_path / "tasks.md"), None).files == ()
+    assert capsys.readouterr().err.count("The planner does not get") == 2
 
 
 @pytest.mark.parametrize(

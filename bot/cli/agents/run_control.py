@@ -107,7 +107,7 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
         if value is not None
     )
     cost = f", {_format_cost(row)}" if row.dollars else ""
-    yield f"{row.name}: {state}"
+    yield f"{row.name}: {state}{', and planning a split' if row.is_planning else ''}"
     if row.obstacle:
         yield f"  {row.obstacle}"
     elif row.paused and row.paused_until:  # An older bot sends no obstacle.

@@ -2,7 +2,6 @@
 
 import os
 from collections.abc import Mapping
-from contextlib import suppress
 from pathlib import Path
 
 from bot.cli.agents.run_control import locate_runner_folder
@@ -23,24 +22,34 @@ def collect_neighbours(argument: str, repository: str | None) -> Attachments:
     plan = Path(os.path.realpath(os.path.expanduser(strip_quotes(argument))))  # noqa: PTH111 it never raises
     folder = plan.parent
     is_mixed = folder == Path.home().resolve() or folder.name.casefold() in _MIXED_FOLDER_NAMES
-    names = []
-    with suppress(OSError, NotTextError):
+    try:
         others = [
             path.name
             for path in folder.iterdir()
             if path != plan and not path.is_symlink() and path.is_file()
         ]
         names = select_neighbours(others, read_text(plan), only_named=is_mixed)
-    files = []
-    for name in names:
-        with suppress(OSError, NotTextError):
-            if text := redact_file_for_model(read_text(folder / name)):
-                files.append(InputFile(name, strip_hidden_text(text)))
+    except (OSError, NotTextError) as error:
+        print_safe_text(f"The planner gets only the plan itself: {error}", err=True)
+        names = []
+    files = [file for name in names if (file := _read_neighbour(folder / name))]
     if files:
         listed = ", ".join(file.name for file in files)
         condition = f", if the plan's readers may see {repository}" if repository else ""
         print_safe_text(f"The planner also gets {listed}{condition}.", err=True)
     return Attachments(tuple(files), repository)
+
+
+def _read_neighbour(path: Path) -> InputFile | None:
+    """Return what the planner may read of a file, or tell the user why it gets nothing."""
+    try:
+        text = redact_file_for_model(read_text(path))
+    except (OSError, NotTextError) as error:
+        print_safe_text(f"The planner does not get {path.name}: {error}", err=True)
+        return None
+    if text is None:
+        print_safe_text(f"The planner does not get {path.name}: it holds a key.", err=True)
+    return InputFile(path.name, strip_hidden_text(text)) if text else None
 
 
 def keep_neighbours(environment: Mapping[str, str], item: str, neighbours: Attachments) -> None:

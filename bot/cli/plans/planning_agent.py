@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping
 from functools import partial
 
 from bot.cli.agents.local_readings import open_reading_parts
+from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.draft_progress import DraftProgress
 from bot.runner.reading.job import try_reading
@@ -36,7 +37,10 @@ def run_planning_agent(
             progress.record_wait(POLL_INTERVAL_SECONDS)
 
     async def serve_draft() -> None:
-        async with open_reading_parts(environment, profile, _tell) as parts:
+        async with (
+            open_reading_parts(environment, profile, _tell) as parts,
+            stay_awake_for_work(environment, has_attempt=lambda: True),
+        ):
             progress_task = asyncio.create_task(show_progress())
             try:
                 while not (is_reported() or progress.has_ended):

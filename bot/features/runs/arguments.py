@@ -489,6 +489,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
     obstacle: str = ""
     """The sentences that say which pause or fault holds up the profile's work, if one does."""
+    is_planning: bool = False
+    """Whether its agent plans a split now."""
 
 
 class RunListing(Struct, frozen=True):

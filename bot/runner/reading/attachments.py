@@ -1,6 +1,6 @@
 """Keeps the local files that a person has given for the readings of an issue. They are never sent to the bot."""
 
-from contextlib import suppress
+from collections.abc import Callable
 from dataclasses import dataclass
 
 import msgspec
@@ -28,12 +28,24 @@ def save_attachments(folder: Folder, item: str, attachments: Attachments) -> Non
         remove_file(path)
 
 
-def load_attachments(folder: Folder, job: ReadingJob) -> tuple[InputFile, ...]:
+def load_attachments(
+    folder: Folder, job: ReadingJob, tell: Callable[[str], None]
+) -> tuple[InputFile, ...]:
     """Return the files for the job's issue, unless they belong to a repository that its readers may not see."""
-    with suppress(OSError, msgspec.DecodeError):
+    try:
         content = folder.get_issue_files(job.item).attachments.read_bytes()
         saved = msgspec.json.decode(content, type=Attachments)
-        shareable = {name.casefold() for name in job.shareable_repositories}
-        if saved.repository is None or saved.repository.casefold() in shareable:
-            return saved.files
+    except FileNotFoundError:
+        return ()
+    except (OSError, msgspec.DecodeError) as error:
+        tell(
+            f"The planner gets no local files: their copies cannot be read ({error}). Split the file again."
+        )
+        return ()
+    shareable = {name.casefold() for name in job.shareable_repositories}
+    if saved.repository is None or saved.repository.casefold() in shareable:
+        return saved.files
+    tell(
+        f"The planner gets no local files: the readers of {job.item} may not see {saved.repository}."
+    )
     return ()

@@ -12,10 +12,11 @@ from bot.features.split.code.quotes import find_shared_phrases
 from bot.record.readings import INPUT_FOLDER, FoundQuotes, ReadingCheckout, ReadingJob
 from bot.runner.git.program import NULL_DEVICE
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
-from bot.runner.parts import RunnerParts
+from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.attachments import load_attachments
-from bot.system.files import allow_long_path, remove_tree
+from bot.system.files import allow_long_path, remove_file, remove_tree
 from bot.system.private_files import make_private_folder
+from bot.text.credential_files import is_likely_credential_path
 from bot.vocabulary import RepoName
 
 _WITHOUT_USER_SETTINGS = {"GIT_CONFIG_GLOBAL": NULL_DEVICE, "GIT_CONFIG_NOSYSTEM": "1"}
@@ -31,7 +32,11 @@ class ScratchFolder:
         self._parts = parts
         self._job = job
         self._root = root
-        self._attachments = load_attachments(parts.folder, job)
+        self._attachments = load_attachments(
+            parts.folder,
+            job,
+            lambda detail: parts.report(RunnerEvent(event="notice", detail=detail)),
+        )
         self._copies: dict[int, Copy] = {}
 
     async def fill(self) -> None:
@@ -89,13 +94,26 @@ class ScratchFolder:
         await git.with_settings({"core.symlinks": "false"})(
             "read-tree", "--reset", "-u", copy.commit
         )
+        await asyncio.to_thread(_remove_credential_files, folder)
 
 
-def _read_paths_and_texts(root: Path) -> Iterator[str]:
-    """Yield the path of each file below ``root``, and its content unless it is binary."""
+def _list_files(root: Path) -> Iterator[tuple[str, Path]]:
+    """Yield each file below ``root``, after its name as git writes it."""
     root = allow_long_path(root)
     for folder, _, names in os.walk(root):
         for name in names:
             path = Path(folder, name)
-            text = decode_leniently(path.read_bytes())
-            yield path.relative_to(root).as_posix() + ("" if "\0" in text else f"\n{text}")
+            yield path.relative_to(root).as_posix(), path
+
+
+def _remove_credential_files(root: Path) -> None:
+    for name, path in _list_files(root):
+        if is_likely_credential_path(name):
+            remove_file(path)
+
+
+def _read_paths_and_texts(root: Path) -> Iterator[str]:
+    """Yield the path of each file below ``root``, and its content unless it is binary."""
+    for name, path in _list_files(root):
+        text = decode_leniently(path.read_bytes())
+        yield name + ("" if "\0" in text else f"\n{text}")

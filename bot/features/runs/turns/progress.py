@@ -5,6 +5,7 @@ from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.joint_runs import list_needed_pulls
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
@@ -34,7 +35,9 @@ class ProgressCache:
 
 
 def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
-    """Return whether a run or a merge can make progress without a person."""
+    """Return whether a run, a planner or a merge can make progress without a person."""
+    if any(account.reading for account in PROFILE_ACCOUNTS.of(work.state).values()):
+        return True
     if any(work.sees(booking.item.repo) for booking in list_running_bookings(work.state)):
         return True
     if any(_can_merge_go_on(request, work) for request in MERGE_REQUESTS.of(work.state).values()):

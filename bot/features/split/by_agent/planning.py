@@ -15,8 +15,9 @@ from bot.errors import Outage
 from bot.features.drafts.table import DraftStage
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.features.split.by_agent import material, prompt
-from bot.features.split.lookups import SplitLookups
+from bot.features.split.lookups import SplitLookups, map_open_lines_to_starts
 from bot.features.split.names import list_destination_repos, resolve_repository_name
+from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.reading_board import Reading
 from bot.orchestrator.runtime.scheduler import WakeSignal
@@ -53,6 +54,9 @@ class AgentPlanning:
         repos = self.lookups.code_tools.admit_checkouts(wanted)
         job = await self._build_job(repos)
         surroundings = {
+            "open_lines": await self.context.run_in_thread(
+                partial(_number_open_lines, self.brief, self._audience)
+            ),
             "checkouts": self._describe_checkouts(job),
             **await self.lookups.describe_surroundings(self.brief, repos),
         }
@@ -149,7 +153,7 @@ class AgentPlanning:
             )
         except MalformedJson as error:
             return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
-        if self._may_reach_other_readers(proposal, reading.job):
+        if self._may_reach_other_readers(proposal):
             texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal))
             search = await order_step(texts=tuple(sorted(texts)))
             if search.fault:
@@ -157,7 +161,7 @@ class AgentPlanning:
             self.lookups.code_tools.record_quotes(search.quotes)
         return replace(proposal, lines_read=None), result
 
-    def _may_reach_other_readers(self, proposal: Proposal, job: ReadingJob) -> bool:
+    def _may_reach_other_readers(self, proposal: Proposal) -> bool:
         """Return whether ``proposal`` may be shown to people who cannot see all that the agent could read."""
         audience = self._audience
         state = audience.state
@@ -166,10 +170,19 @@ class AgentPlanning:
         targets = [repo for repo in list_destination_repos(plan, audience) if repo in named]
         return any(
             state.repositories[target].snapshot.visibility is Visibility.PUBLIC
-            or not may_show_code(state, RepoId(checkout.id), target)
+            or not may_show_code(state, source, target)
             for target in (plan.repo, *targets)
-            for checkout in job.checkouts
+            # Local files may come from a repository that is not checked out.
+            for source in filter(self._may_readers_see, state.repositories)
         )
+
+
+def _number_open_lines(brief: Brief, audience: Audience) -> dict[str, str]:
+    """Return the words of each open line after its number in the plan's text, since words can repeat."""
+    whole = read_whole_plan(brief.target, audience)
+    starts = map_open_lines_to_starts(brief, audience)
+    prefixes = {line: f"{whole.find_line_at(start)}| " for line, start in starts.items()}
+    return {line.id: prefixes.get(line.id, "") + line.words for line in brief.theory}
 
 
 def _list_texts(proposal: Proposal) -> set[str]:

@@ -171,7 +171,7 @@ class CodeTools:
                 else:
                     private.extend(texts)
             is_public = state.repositories[target_repo].snapshot.visibility is Visibility.PUBLIC
-            if is_public:
+            if is_public or sees_less_code_than_plan(target_repo):
                 private += self._local_phrases
             if is_public and not may_show_code(state, plan, target_repo):
                 private += find_code_blocks(brief.text)  # people paste code into plans and comments
