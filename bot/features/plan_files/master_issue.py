@@ -5,6 +5,7 @@ from pathlib import PurePosixPath
 from urllib.parse import quote
 
 from bot.features.plan_files.arguments import PlanText
+from bot.features.plan_files.defusing import defuse_markdown
 from bot.features.plan_files.merging import fingerprint_lines, merge_file_into_issue
 from bot.features.split.passages.tables import STORED_FILES, PlanVersion
 from bot.features.split.passages.whole_plan import read_plan_version
@@ -24,7 +25,7 @@ from bot.text.plan.source_mark import (
     split_body_at_source_file_mark,
 )
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import IssueId, RepoId, TextId
+from bot.vocabulary import IssueId, ItemState, RepoId, TextId
 
 TEXTS = MessageTemplates(__file__)
 MAX_REPOSITORY_NAME_CHARS = 140
@@ -101,6 +102,10 @@ def is_up_to_date(
     issue: MasterIssue, file: PlanFile, state: State, get_text: Callable[[TextId], str | None]
 ) -> bool:
     """Return whether ``issue`` shows this version of ``file``, and ecos has the text that an outline lacks."""
+    if file.plan.is_outline and state.items[issue.item].state is not ItemState.OPEN:
+        # A closed issue needs no newer outline. Earlier releases took the digest of the text alone.
+        earlier_version = hash_text(defuse_markdown(file.plan.file_text))
+        return issue.mark.version in (file.plan.version, earlier_version)
     if issue.mark.version != file.plan.version:
         return False
     version = PlanVersion(issue.body_id, STORED_FILES.of(state).get(issue.item))

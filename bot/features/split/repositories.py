@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from bot.features.split.names import resolve_repository_name
+from bot.features.split.passages import footer
 from bot.orchestrator.say.audience import Audience
 from bot.text.lazy_pattern import compile_lazily
 from bot.vocabulary import IssueId, RepoId
@@ -18,7 +19,6 @@ RepositoryResolver = Callable[[str], RepoId | None]
 
 _CONTEXT_CHARS = 40
 _WORD = compile_lazily(r"\.?\w(?:[\w./-]*\w)?")
-_GIVEN_LINE = compile_lazily(r"^> (?:Repositories|Dépôts)\s?:(.*?)(?:\. |$)", re.MULTILINE)
 _ARTICLE = r"(?:(?:the|both|my|our|le|la|les|mon|ma|notre)\s+|l['’])?"
 _BEFORE_PLACE = compile_lazily(
     r"\b(?:to|in|into|on|across|from|between|repos?|repository|repositories"
@@ -56,7 +56,7 @@ def list_given_repositories(plan: IssueId, audience: Audience) -> list[RepoId]:
 
 def read_given_names(description: str) -> list[str]:
     """Return the names in the line "Repositories:", which ends the master issue of a typed plan."""
-    lines = _GIVEN_LINE.findall(description)
+    lines = footer.GIVEN_REPOSITORIES.findall(description)
     return _WORD.findall(lines[-1]) if lines else []
 
 

@@ -9,11 +9,13 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Passage, Proposal
 from bot.features.claims.tools.arguments import MAX_CONTEXT_SIZE, Claim, Context
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed
+from bot.features.plan_files.defusing import defuse_markdown
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.runs.arguments import MAX_CONTEXT_CHARS
 from bot.features.split.passages.tables import STORED_FILES
+from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.record.payload import TextsErased
@@ -128,3 +130,16 @@ def test_file_with_all_its_work_in_tags_is_a_plan():
     plan = build_plan_text("a.md", "# Speed\n\n<task>\n<name>Add a meter</name>\n</task>")
 
     assert require_work(PlanFile(plan, "a.md", 1, None, None), has_planner=False) == 1
+
+
+@long
+def test_unchanged_file_is_accepted_whose_closed_issue_an_earlier_release_wrote():
+    world = World()
+    plan = build_plan_text("speed.md", FILE)
+    body = world.filed()[0].body.replace(plan.version, hash_text(defuse_markdown(FILE)))
+    world.rewrite("anna", PLAN, body)
+    world.does(acts.CloseIssue, "anna", PLAN)
+
+    assert not world.call(
+        "terminal", FileNamed("speed.md", local=plan, repository="WAZAA")
+    ).is_changed

@@ -17,8 +17,8 @@ from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.rules import PlanFileRead
 from bot.features.plan_files.service.reading import read_plan_file
 from bot.features.plan_files.stored_text import PlanTextSent
+from bot.features.split.passages.file_text import encode_file_text
 from bot.features.split.passages.tables import StoredFile
-from bot.features.split.passages.whole_plan import encode_file_text
 from bot.features.split.planner_choice import has_planner
 from bot.github import reader
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS

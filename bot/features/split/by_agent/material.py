@@ -10,6 +10,7 @@ from bot.crews.brief import Brief
 from bot.features.split.by_agent.neighbours import select_neighbours
 from bot.features.split.code.files import CodeFetcher
 from bot.features.split.names import resolve_repository_name
+from bot.features.split.passages import footer
 from bot.features.split.repositories import find_named_repositories, list_plan_repositories
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
@@ -17,11 +18,8 @@ from bot.record.readings import InputFile, ReadingCheckout
 from bot.state.model import State
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_hidden_text
-from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.vocabulary import IssueId, RepoId
-
-_FOOTER_LINK = compile_lazily(r"\n> .*\]\(\S+/([\w.-]+/[\w.-]+)/blob/([0-9a-f]{40})/([^\s)]+)\)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +35,7 @@ def find_source_file(plan: IssueId, audience: Audience) -> SourceFile | None:
     """Return the file that the footer of ``plan`` links to, if its readers may know of that repository."""
     body = audience.state.items[plan].body
     description = (body and audience.words(body)) or ""
-    links = _FOOTER_LINK.findall(description) if parse_source_file_mark(description) else []
+    links = footer.FILE_LINK.findall(description) if parse_source_file_mark(description) else []
     if not links:
         return None
     name, commit, path = links[-1]

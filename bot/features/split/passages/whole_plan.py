@@ -4,29 +4,22 @@ It is the description of the master issue, line for line. If that was made from 
 out or escaped are put back as the file has them. What people changed in the issue counts.
 """
 
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from difflib import SequenceMatcher
 from functools import cached_property
-from itertools import zip_longest
 
+from bot.features.split.passages import footer
+from bot.features.split.passages.file_text import restore_file_lines
 from bot.features.split.passages.tables import STORED_FILES, PlanVersion
 from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.record.text import TextLookup
 from bot.state.model import State
 from bot.text.hidden_text import blank_hidden_text, mark_block_quotes_in_place
-from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import find_line_number, normalize_newlines
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.text.section import strip_sections
 from bot.vocabulary import IssueId
-
-_SHOWN = " "
-_OMITTED = "+"
-_SOURCE_FOOTER = compile_lazily(r"> .*, version `[0-9a-f]{7}`")
-_OUTLINE_REMARK = compile_lazily("too long for an issue|trop long pour une issue")
-_ESCAPES = str.maketrans("№", "#", "\\`")
 
 
 @dataclass(frozen=True)
@@ -78,12 +71,12 @@ def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
     is_outline = False
     stored_text = None
     if mark := parse_source_file_mark(description):
-        if footers := [index for index, line in enumerate(lines) if _SOURCE_FOOTER.match(line)]:
-            is_outline = _OUTLINE_REMARK.search(lines[footers[-1]]) is not None
+        if footers := [index for index, line in enumerate(lines) if footer.FOOTER_LINE.match(line)]:
+            is_outline = footer.OUTLINE_REMARK.search(lines[footers[-1]]) is not None
             lines[footers[-1]] = ""
         file = version.file
         stored_text = get_text(file.text) if file and file.version == mark.version else None
-        numbered = [*_restore_file_lines(lines, stored_text or "")]
+        numbered = [*restore_file_lines(lines, stored_text or "")]
     return WholePlan(
         text="\n".join(line for _, line in numbered).rstrip(),
         description=description,
@@ -93,35 +86,3 @@ def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
         is_outline=is_outline,
         lacks_file=is_outline and stored_text is None,
     )
-
-
-def encode_file_text(text: str, omitted_indices: Container[int]) -> str:
-    """Return a file's ``text`` as it is stored: a sign before each line says whether the master issue shows it."""
-    return "\n".join(
-        (_OMITTED if index in omitted_indices else _SHOWN) + line
-        for index, line in enumerate(text.split("\n"))
-    )
-
-
-def _restore_file_lines(
-    issue_lines: Sequence[str], stored_text: str
-) -> Iterator[tuple[int | None, str]]:
-    """Yield the lines of the whole text, each with its number in the issue if it is there."""
-    shown_lines = list[str]()
-    omitted_after: dict[int | None, list[str]] = {}
-    for line in filter(None, stored_text.split("\n")):
-        if line.startswith(_OMITTED):
-            omitted_after.setdefault(len(shown_lines) - 1, []).append(line[1:])
-        else:
-            shown_lines.append(line[1:])
-    file_keys, issue_keys = (
-        [line.translate(_ESCAPES).rstrip() for line in lines]
-        for lines in (shown_lines, issue_lines)
-    )
-    yield from ((None, line) for line in omitted_after.get(-1, ()))
-    for change, *ends in SequenceMatcher(None, file_keys, issue_keys).get_opcodes():
-        for in_file, in_issue in zip_longest(range(*ends[:2]), range(*ends[2:])):
-            if in_issue is not None:
-                line = shown_lines[in_file] if change == "equal" else issue_lines[in_issue]
-                yield in_issue + 1, line
-            yield from ((None, line) for line in omitted_after.get(in_file, ()))
