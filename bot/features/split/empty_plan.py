@@ -45,14 +45,14 @@ class CloseEmptyPlan(Action):
 def should_close_plan(
     report: CrewReported, verified: VerifiedProposal | None, audience: Audience
 ) -> bool:
-    """Return whether the split found nothing to do, to ask or to put off, in a master issue that has no other use."""
+    """Return whether the split found no work in a master issue that has no other use.
+
+    A planner must show the files that do the work, since it may just have given up.
+    """
     is_empty = report.fault is CrewFault.EMPTY
-    if verified is not None and report.engine is DraftAuthorKind.CREW and not is_empty:
-        open_verdicts = {entry.verdict for entry in verified.left_out} - {
-            Verdict.DONE,
-            Verdict.OTHER,
-        }
-        is_empty = not (verified.issues or verified.problems or open_verdicts)
+    if verified is not None and report.engine is DraftAuthorKind.CREW:
+        proofs = [entry.verdict is Verdict.DONE and entry.files for entry in verified.left_out]
+        is_empty = bool(proofs) and all(proofs) and not (verified.issues or verified.problems)
     return is_empty and _is_unused_copy(report.item, audience)
 
 

@@ -38,9 +38,11 @@ async def test_plan_with_no_work_or_too_much_opens_no_master_issue(tmp_path, cap
         assert not bench.store.issues
 
 
-def split_with_verdict(verdict):
+def split_with_verdict(verdict, file="theme.css"):
     """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
-    left_out = (LeftOut("dark mode", "See the theme.", verdict),) if verdict else ()
+    left_out = (
+        (LeftOut("dark mode", "See the theme.", verdict, (f"Vault:{file}",)),) if verdict else ()
+    )
     finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), left_out))
 
     def crew(job):
@@ -48,6 +50,7 @@ def split_with_verdict(verdict):
         return (), finished
 
     harness = AgentHarness(course=SimulationSettings(crew=crew))
+    harness.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), "theme.css", "dark"))
     anna = Visitor(harness, "anna")
     form = parse_form_fields(anna.post(TYPED_PLAN_ROUTE, text=SENTENCE).text, TYPED_PLAN_ROUTE)
     anna.post(TYPED_PLAN_ROUTE, text=SENTENCE, **form)
@@ -58,14 +61,20 @@ def split_with_verdict(verdict):
 
 @pytest.mark.parametrize(
     "verdict",
-    mark_long_except([Verdict.DONE, None, Verdict.QUESTION, Verdict.POSTPONED], Verdict.DONE),
+    mark_long_except([*Verdict, None], Verdict.DONE),
 )
-def test_master_issue_is_closed_if_the_planner_finds_nothing_to_do_or_to_ask(verdict):
+def test_master_issue_is_closed_only_if_the_planner_finds_all_done(verdict):
     harness, master = split_with_verdict(verdict)
 
     replies = "".join(harness.list_reply_texts(f"Vault#{master.at.number}"))
-    assert master.open is (verdict in (Verdict.QUESTION, Verdict.POSTPONED))
+    assert master.open is (verdict is not Verdict.DONE)
     assert ("ecos closes this master issue" in replies) is not master.open
+
+
+def test_master_issue_stays_open_if_the_file_that_does_the_work_is_invented():
+    _, master = split_with_verdict(Verdict.DONE, "night.css")
+
+    assert master.open
 
 
 def test_issue_that_a_person_opened_stays_open_without_work():
