@@ -88,6 +88,8 @@ def test_approve_with_unsaved_edits_files_what_the_form_shows_at_once():
     assert any((link.source, link.target) == (third.at, second.at) for link in site.state.links)
     assert "- [ ] N1" in site.proposal().body
     assert "- [x] N3 `Page us`" in site.proposal().body
+    graph = site.proposal().body.partition("```mermaid")[2].partition("```")[0]
+    assert ("Page us" in graph, "N1" in graph, graph.count("-->")) == (True, False, 1), graph
 
 
 def test_edit_without_write_rights_or_csrf_token_changes_nothing():

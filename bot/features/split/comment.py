@@ -252,6 +252,18 @@ def set_block_field(text: str, key: str, name: str, value: str, language: Langua
     return "\n".join(lines)
 
 
+def set_graph(text: str, graph: str) -> str:
+    """Return the proposal ``text`` with ``graph`` in place of ecos's, if it has one. An empty one has no caption."""
+    lines = normalize_newlines(text).split("\n")
+    for number, piece in _number_pieces(text):
+        if isinstance(piece, list) and lines[number] == "```mermaid":
+            end = number + len(piece) + 2
+            if "".join(lines[end : end + 2]).startswith("<sub>"):
+                lines[number : end if graph else end + 2] = [graph]
+                break
+    return "\n".join(lines)
+
+
 def _set_field_line(head: list[str], position: int, value: str, language: Language) -> list[str]:
     """Return the field lines ``head`` with the field at ``position`` replaced or added."""
     if position == _MANUAL_POSITION:

@@ -1,13 +1,16 @@
 """Presents the text of a split's proposal as named fields, and writes changed fields back into it. Pure.
 
-A field's name is a key and what it holds, such as ``N2.title``. All else in the text stays as it is.
+A field's name is a key and what it holds, such as ``N2.title``. The graph follows, and all else stays as it is.
 """
 
+from collections import defaultdict
 from collections.abc import Mapping
 
 from bot.features.split import comment
+from bot.orchestrator.say import mermaid
 from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Language
+from bot.work.graph import find_reachable
 
 ProposalFields = Mapping[str, str]
 YES = "yes"
@@ -69,6 +72,7 @@ def _normalize_value(field: str, value: str) -> str:
 def write_fields(text: str, changes: ProposalFields, language: Language) -> str:
     """Return the proposal ``text`` with the new values of ``changes``."""
     old_fields = read_fields(text)
+    old_graph = _render_graph(text)
     for name, value in changes.items():
         key, _, field = name.partition(".")
         match field:
@@ -84,4 +88,24 @@ def write_fields(text: str, changes: ProposalFields, language: Language) -> str:
         key, _, field = name.partition(".")
         if field == "manual" and value != wanted[name]:
             text = comment.set_block_field(text, key, field, wanted[name], language)
-    return text
+    graph = _render_graph(text)
+    return text if graph == old_graph else comment.set_graph(text, graph)
+
+
+def _render_graph(text: str) -> str:
+    """Render the graph of the issues that the proposal ``text`` would file, or nothing if it cannot show them all."""
+    proposal = comment.parse_proposal(text)
+    unticked_needs = proposal.unticked_needs
+    labels = {
+        issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in proposal.issues
+    }
+    arrows = list[tuple[str, str]]()
+    for issue in proposal.issues:
+        needs_by_key = defaultdict(tuple, {**unticked_needs, issue.key: issue.needs})
+        for need in sorted(
+            {*find_reachable(issue.key, needs_by_key.__getitem__)} - proposal.unticked
+        ):
+            labels.setdefault(need, need)
+            arrows.append((need, issue.key))
+    fits = 0 < len(labels) <= mermaid.MAX_NODES and len(arrows) <= mermaid.MAX_EDGES
+    return mermaid.render_label_flowchart(labels, arrows) if fits else ""
