@@ -81,6 +81,7 @@ SECURITY_HEADERS = {
     "x-frame-options": "DENY",
     "x-robots-tag": "noindex",
 }
+MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
 """The limit for a plan or a proposal. It is more than they need, so that a text which is too long comes back."""
@@ -398,10 +399,12 @@ def _choose_back_link(http: Http, status: int) -> str:
 
 async def _read_form(http: Http) -> dict[str, str]:
     max_bytes = MAX_LONG_FORM_BYTES if http.scope["path"] in _LONG_FORM_ROUTES else MAX_FORM_BYTES
-    body = b""
+    body = bytearray()
+    field_count = 1
     async for chunk in http.stream():
         body += chunk
-        if len(body) > max_bytes:
+        field_count += chunk.count(b"&")
+        if len(body) > max_bytes or field_count > MAX_FORM_FIELDS:
             raise UserMistake(message("This form is too long. Go back and shorten it."))
     return dict(parse_qsl(body.decode(errors="replace")))
 

@@ -77,3 +77,9 @@ def test_each_error_gives_the_typed_text_back():
 
         assert (answer.is_client_error, words in answer.text) == (True, True), words
         assert f"{escape(form['text'])}</textarea>" in answer.text
+
+
+def test_form_with_thousands_of_fields_is_refused():
+    fields = {f"field{number}": "x" for number in range(3_000)}
+
+    assert "This form is too long" in Visitor(AgentHarness(), "anna").post(ROUTE, **fields).text

@@ -26,6 +26,10 @@ apps/web/.kilocode/plans/gift-cards.md
 .claude/plans/gift-cards.md
 .cursor/plans/order_summary_0b12c3d4.plan.md
 docs/plans/2026-03-02-search-index.md
+docs/plans/2026-01-01-add-code-review.md
+docs/plans/2026-01-01-release-notes.md
+.kilo/plans/sales-report.md
+.kilo/plans/user-feedback/plan.md
 docs/plans/returns/plan.md
 docs/superpowers/plans/2026-03-02-email-template.md
 docs/stories/1.2.story.md
@@ -71,6 +75,8 @@ docs/plans/000-plan-template.md
 docs/plans/feature-template.md
 docs/plans/2026-03-02-cart-design.md
 docs/plans/2026-03-02-cart-summary.md
+docs/plans/reviews/cart.md
+docs/plans/cart/notes.md
 docs/plans/research/carriers.md
 docs/plans/completed/2026-01-05-cart.md
 docs/superpowers/specs/2026-03-02-cart-design.md

@@ -34,7 +34,7 @@ from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
 from bot.config.variables import NO_AGENT
 from bot.errors import Outage, UserMistake
-from bot.features.drafts.inbounds import CrewReported
+from bot.features.drafts.inbounds import CrewReported, make_report_cause
 from bot.features.drafts.messages import DraftingConfirmed
 from bot.features.drafts.research.bibliography import TEXTS
 from bot.features.drafts.research.references import find_references, find_unparsed_entries
@@ -121,7 +121,10 @@ def request_draft(
 
         print_safe_text(f"{profile} plans. Ctrl-C stops it.", err=True)
         run_planning_agent(
-            environment, profile, draft, lambda: _find_decision(environment, f"crew:{draft}:report")
+            environment,
+            profile,
+            draft,
+            lambda: _find_decision(environment, make_report_cause(DraftId(draft))),
         )
     else:
         print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
@@ -250,7 +253,7 @@ def _wait_for_draft_report(
     idle_seconds = 0.0
     progress = DraftProgress(environment, draft)
     while True:
-        if report := _find_decision(environment, f"crew:{draft}:report"):
+        if report := _find_decision(environment, make_report_cause(DraftId(draft))):
             return report
         fetch_readiness_checks(environment)  # raises if the bot has ended
         if needs_worker:

@@ -18,17 +18,20 @@ _DOCUMENT_SUFFIX = re.compile(
 )
 _CITED_FILE = re.compile(
     r" (?:README|CHANGELOG|CONTRIBUTING|LICENSE|SECURITY|ARCHITECTURE|AGENTS|requirements|robots)\.\w+\Z"
-    r"| (?:in|into|to|from|dans|à|vers) (?:\S+[\\/]\S+|(?-i:[A-Z_]{4,})\.\w+)\Z",
+    r"| (?:in|into|to|from|dans|à|vers) (?:\S+[\\/]\S+|(?-i:[A-Z_]{4,})\.\w+)\Z"
+    r"|(?: \S+){3} (?:in|into|dans) \S+\Z",
     re.IGNORECASE,
 )
 """Matches the end of a sentence whose last word is the whole name of a file."""
+_REMARK_ON_PATH = re.compile(r"/[\w-]+(?: [^\s\\/]+){2,}|[\w-]*(?:/[\w{}:-]*)+(?: [^\s\\/]+){3,}")
+"""Matches a route or a folder with several words after it, as in "/health returns 500"."""
 _WINDOWS_FOLDER = re.compile(r"\w\\\w+(?![^\s.]*\.\w)")
 
 
 def is_sentence_argument(argument: str) -> bool:
     """Tell whether ``argument``, which names no item, is a typed text rather than a file.
 
-    Raises UserMistake if it is nearly the name of a file in the current folder.
+    Raises UserMistake if it is nearly the name of a file.
     """
     text = strip_quotes(argument)
     words = text.split()
@@ -36,7 +39,8 @@ def is_sentence_argument(argument: str) -> bool:
         return False
     if not words or "\n" in text or text.endswith((".", "!", "?")):
         return True
-    if _PATH_START.match(text) or _is_in_folder(text):
+    begins_like_path = _PATH_START.match(text) or _is_in_folder(text)
+    if begins_like_path and not _REMARK_ON_PATH.fullmatch(text):
         return False
     if similar_name := _find_similar_file(text):
         raise UserMistake(
@@ -56,10 +60,11 @@ def _is_in_folder(text: str) -> bool:
 def _find_similar_file(text: str) -> str | None:
     if len(text) > MAX_FILE_NAME_CHARS:
         return None
+    path = Path(text)
     try:
-        files = [file for file in Path().iterdir() if file.name != text.rsplit(maxsplit=1)[-1]]
-    except OSError:
+        files = [file for file in path.parent.iterdir() if file.name not in path.name.split()]
+    except (OSError, ValueError):
         return None
-    names = {form.casefold(): file.name for file in files for form in (file.name, file.stem)}
-    matches = get_close_matches(text.casefold(), names, 1, MIN_NAME_SIMILARITY)
+    names = {form.casefold(): file.as_posix() for file in files for form in (file.name, file.stem)}
+    matches = get_close_matches(path.name.casefold(), names, 1, MIN_NAME_SIMILARITY)
     return names[matches[0]] if matches else None

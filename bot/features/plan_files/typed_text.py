@@ -15,7 +15,9 @@ MAX_SENTENCE_CHARS = 4_000
 MAX_PASTED_CHARS = 100_000
 MAX_TITLE_CHARS = 100
 _UNTITLED = "Plan"
-_FIRST_WORDS = re.compile(r"^(?:[-+*#>]+ +|[0-9]+[.)] +)?(?:\[.\] +)?(.*\w.*)", re.MULTILINE)
+_LINE_MARKS = re.compile(r"\A(?:[-+*#>]+ +|[0-9]+[.)] +)?(?:\[.\] +)?")
+_UNSPACED_WORD = re.compile(r"[\u0e00-\u0eff\u3040-\u30ff\u3400-\u9fff]{2}")
+"""Matches about one word of a script without spaces, such as Chinese, Japanese or Thai."""
 
 
 def clean_typed_text(text: str) -> str:
@@ -34,7 +36,8 @@ def clean_typed_text(text: str) -> str:
     # Bytes of an argument that are no UTF-8 arrive as surrogates, which cannot be sent.
     text = text.encode(errors="replace").decode().replace("\0", "")
     text = strip_hidden_text(strip_terminal_escapes(text)).strip()
-    if sum(any(map(str.isalnum, word)) for word in text.split()) < 2:
+    words = _UNSPACED_WORD.sub(r" \g<0> ", text).split()
+    if sum(any(map(str.isalnum, word)) for word in words) < 2:
         raise FileRefused(
             "",
             FileRefusalReason.NO_TEXT,
@@ -52,8 +55,10 @@ def build_typed_plan_text(text: str) -> PlanText:
     if "\n" not in text:
         text = " ".join(text.split())
     plan = build_plan_text("", text)
-    first_words = _FIRST_WORDS.search(plan.text)  # Secrets are masked there.
+    # Secrets are masked in the plan's text.
+    lines = (_LINE_MARKS.sub("", line) for line in plan.text.split("\n"))
+    first_words = next((line for line in lines if any(map(str.isalnum, line))), None)
     if plan.title != _UNTITLED or first_words is None:
         return plan
-    title = to_plain_line(first_words[1].rstrip(" .:"), MAX_TITLE_CHARS)
+    title = to_plain_line(first_words.rstrip(" .:"), MAX_TITLE_CHARS)
     return replace(plan, title=defuse_title(title))

@@ -153,14 +153,17 @@ class SplitRunner(DraftRunner):
             proposal = add_manual_steps(finished.proposal, brief, self._build_audience(item))
             verified = await lookups.verify_model_proposal(proposal, brief)
         files = {} if verified and verified.issues else await self._fetch_files(brief, lookups)
-        draft, _ = self._require_draft_and_brief(
-            draft_id
-        )  # raises if something was erased or hidden meanwhile
+        self._require_draft_and_brief(draft_id)
         caveats = lookups.describe_unseen_sources(brief)
         caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
-        split = writer.render_proposal(
-            brief, finished, verified, self._build_audience(item), caveats, files=files
+        audience = self._build_audience(item)
+        split = await context.run_in_thread(
+            partial(
+                writer.render_proposal, brief, finished, verified, audience, caveats, files=files
+            )
         )
+        # This raises if something was erased or hidden meanwhile.
+        draft, _ = self._require_draft_and_brief(draft_id)
         if verified is not None or brief.wish is None:  # Only a model can meet a wish.
             split = add_dependency_section(split, verified, draft, self._build_audience(item))
             split = add_outdated_section(split, item, self._build_audience(item))

@@ -121,6 +121,8 @@ class _ProposalRenderer:
         A line whose words resemble those of linked work comes last, and is left unticked.
         """
         split = UnitSplitter(self._brief, self._audience).split(self._find_similar_work(), files)
+        if len(split.issues) > MAX_PROPOSED_ISSUES:  # Checking hundreds of them takes seconds.
+            raise NoDraft(CrewFault.TOO_LONG, issue_count=len(split.issues))
         signature = Markdown("\n\n").join((signature, *split.remarks))
         brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
         issues = tuple(remove_flawed_lines(issue, brief, self._audience) for issue in split.issues)

@@ -52,14 +52,20 @@ _NON_PLAN_WORDS = frozenset(
     ("index", "readme", "template", "modele", "modèle", "adr", "archive", "archived")
 )
 _NOTE_WORDS = frozenset(
-    (
-        *("research", "notes", "findings", "feedback", "retro", "retrospective", "handoff"),
-        *("summary", "summaries", "design", "report", "reports", "review", "reviews"),
-    )
+    ("research", "retro", "retrospective", "handoff", "summary", "summaries", "design")
 )
 """The last words of the names of files and folders that accompany a plan."""
+_NOTE_OR_FEATURE_WORDS = frozenset(
+    ("notes", "findings", "feedback", "report", "reports", "review", "reviews")
+)
+"""Words that name a note if they stand alone, but a feature in a name such as ``sales-report``."""
 _FINISHED_FOLDERS = frozenset(("done", "completed"))
-_GENERIC_WORDS = _NON_PLAN_WORDS | _NOTE_WORDS | {"agents", "claude", "context", "status"}
+_GENERIC_WORDS = (
+    _NON_PLAN_WORDS
+    | _NOTE_WORDS
+    | _NOTE_OR_FEATURE_WORDS
+    | {"agents", "claude", "context", "status"}
+)
 """Words that name no plan if they are all that a file's name says."""
 _FILLER_WORDS = frozenset(("plan", "story", "code", "validation", "implementation", "completion"))
 
@@ -113,6 +119,8 @@ def _is_plan_in_agent_folder(inner_path: str, *, is_story: bool) -> bool:
 def _names_note(name: str) -> bool:
     """Return whether a file or folder is named like research, a summary or another note about a plan."""
     words = _list_words(name)
+    if len(words) == 1 and words[0] in _NOTE_OR_FEATURE_WORDS:
+        return True
     return words[:1] == ["research"] or not _NOTE_WORDS.isdisjoint(words[-1:])
 
 

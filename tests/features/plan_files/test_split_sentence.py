@@ -8,7 +8,7 @@ import pytest
 from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.config.folder import get_dashboard_address_path
 from bot.errors import UserMistake
-from bot.features.plan_files.typed_text import build_typed_plan_text
+from bot.features.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.split.repositories import find_named_repositories, read_given_names
 from bot.lab.runs.lab import OWNER, shop
 from bot.lab.sandbox import acts
@@ -33,6 +33,10 @@ SENTENCE = "add dark mode to web and api"
         ("fix the crash of api#12", True),
         ("CI/CD for web", True),
         (r"fix the crash in src\app\main.py", True),
+        ("/health returns 500", True),
+        ("/api/cards/{id} should return 404", True),
+        ("update the install guide in setup.md", True),
+        ("/home/jean/my old gift cards.md", False),
         ("darkmode", False),
         ("gift cards.md", False),
         ("plan de migration.md", False),
@@ -221,3 +225,12 @@ async def test_checkout_is_meant_by_default_and_the_person_can_change_it(
     assert "Repositories: shop/api\n" in said
     assert "Which repositories are meant?" in said
     assert "shop/web#1 is the master issue" in said
+
+
+@pytest.mark.parametrize(
+    ("before", "title"),
+    [("", "添加深色模式"), (f"-{' ' * 30_000}!\n", "add dark mode")],
+    ids=["chinese", "spaces"],
+)
+def test_title_is_the_first_line_with_words(before, title):
+    assert build_typed_plan_text(clean_typed_text(before + title)).title == title
