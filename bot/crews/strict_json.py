@@ -96,7 +96,7 @@ def _load_json(text: str) -> object:
     except MalformedJson:
         raise
     except json.JSONDecodeError as error:
-        problem = f"{error.msg} at line {error.lineno}, column {error.colno}"
+        problem = f"a mistake at line {error.lineno}, column {error.colno}: {error.msg}"
         raise MalformedJson(_format_mismatch("$", "JSON and nothing else", problem)) from None
     except (ValueError, RecursionError):
         raise MalformedJson(

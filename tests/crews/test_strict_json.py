@@ -100,9 +100,9 @@ def test_valid_matcher_answer_is_parsed() -> None:
 @pytest.mark.parametrize(
     ("text", "says"),
     [
-        ("", "$: expected JSON and nothing else, found Expecting value at line 1, column 1"),
-        ("Here you are: {}", "$: expected JSON and nothing else, found Expecting value"),
-        ('{"pairs": []} done', "$: expected JSON and nothing else, found Extra data"),
+        ("", "$: expected JSON and nothing else, found a mistake at line 1, column 1"),
+        ("Here you are: {}", "$: expected JSON and nothing else, found a mistake"),
+        ('{"pairs": []} done', "$: expected JSON and nothing else, found a mistake"),
         ('{"pairs": NaN}', "$: expected JSON, found NaN"),
         ("[" * 200_000, "brackets too deep"),
         ("9" * 20_000, "numbers too long"),

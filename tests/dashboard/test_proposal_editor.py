@@ -89,7 +89,7 @@ def test_approve_with_unsaved_edits_files_what_the_form_shows_at_once():
     assert "- [ ] N1" in site.proposal().body
     assert "- [x] N3 `Page us`" in site.proposal().body
     graph = site.proposal().body.partition("```mermaid")[2].partition("```")[0]
-    assert ("Page us" in graph, "N1" in graph, graph.count("-->")) == (True, False, 1), graph
+    assert ("Page us" in graph, "N1" in graph, graph.count("-->")) == (True, False, 2), graph
 
 
 def test_edit_without_write_rights_or_csrf_token_changes_nothing():
@@ -197,14 +197,14 @@ def test_revision_gives_the_planner_answers_and_edits_and_leads_to_the_new_propo
     form = DraftForm(anna, site.page())
     typed = {"answer-1": "By mail", "wish": "Shorter --agent other", "N1.title": "Measure it"}
     assert "has not seen your answers" in form.press("approve", typed).text
-    assert form.press("save-draft").status_code == 200
+    assert "Answers and wishes are not" in form.press("save-draft").text
     site.answer = replace(site.answer, proposal=Proposal((replace(FIRST, title="Revised"),), ()))
 
     new_path = form.press("revise").headers["location"]
 
     site.settle()
     wish = site.jobs[-1].brief.wish
-    assert wish.words.endswith("`Mail or pager?` → By mail Shorter --agent other")
+    assert wish.words.endswith("`Mail or pager?` → “By mail” Shorter --agent other")
     assert wish.earlier.issues[0].title == "Measure it"
     assert DraftForm(anna, new_path).fields["N1.title"] == "Revised"
 
@@ -290,3 +290,20 @@ def test_french_page_without_a_planner_saves_edits_and_shows_passages():
     assert "Une révision demande un planificateur" in page
     assert "   3  - [x] Consensus" in page
     assert "/actions/revise" not in page
+
+
+@long
+def test_planner_that_failed_tries_again_without_a_wish():
+    site = PlannedSite()
+    good_answer = site.answer
+    site.answer = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNANSWERED)
+    site.tell("/ecos split")
+    site.answer = good_answer
+    anna = site.visit("anna")
+    assert "Let the planner try" in anna.html(site.page())
+    assert "selected>gerivdb/" in anna.html(site.page())
+
+    new_path = DraftForm(anna, site.page()).press("revise").headers["location"]
+
+    site.settle()
+    assert DraftForm(anna, new_path).fields["N1.title"] == FIRST.title

@@ -2,6 +2,9 @@
 
 import asyncio
 import json
+import signal
+import sys
+from pathlib import Path
 
 import pytest
 
@@ -284,3 +287,45 @@ async def test_wrapper_of_a_planner_gets_only_folders_that_exist(planner):
 
     assert BY_AGENT in await planner.split()
     assert "WRAPPED=yes" in (planner.records / "env").read_text("utf-8")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_file", [True, False])
+async def test_same_command_plans_again_after_ctrl_c_but_not_after_a_success(tmp_path, is_file):
+    async with open_planner(tmp_path, text="") as planner:
+        file = planner.records / "tasks.md"
+        file.write_text(PLAN_TEXT, "utf-8")
+        planner.script("", build_answer(), then="test $n = 1 || sleep 100")
+        profiles = tmp_path / "home/ecos/profiles.yml"
+        profiles.parent.mkdir(parents=True)
+        profiles.write_text(
+            json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8"
+        )
+        variables = dict.fromkeys(("XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path / "home"))
+        words = (
+            "split",
+            str(file) if is_file else PLAN_TEXT,
+            "--repository",
+            "api",
+            "--yes",
+            "--agent",
+            "mine",
+        )
+        process = await asyncio.create_subprocess_exec(
+            Path(sys.executable).with_name("ecos"),
+            *words,
+            env=planner.lab.environment() | variables,
+            stderr=asyncio.subprocess.PIPE,
+        )
+        await planner.lab.until(lambda: planner.prompts)
+        process.send_signal(signal.SIGINT)
+        assert b"Repeat the command" in (await process.communicate())[1]
+        assert FELL_BACK in await planner.read_reply()
+
+        for command, expected in (
+            (words, "Keep cards in a table"),
+            (words, "nothing was written"),
+            (("approve", "--yes", "--together"), "--yes"),
+        ):
+            async with planner.lab.command(*command, **variables) as running:
+                assert expected in (await running)[1]

@@ -35,8 +35,8 @@ _MIN_WRAPPED_WIDTH = 10
 """The number of characters that a wider column keeps when space is short."""
 _COLUMN_GAP = 2
 """The number of characters between two columns."""
-_UNDO_HINT = re.compile(r"(?<=To take it back, write )`/ecos ([^`]*)`")
-"""Matches the ``/ecos`` command in a hint on how to undo something, so that it can be shown as a shell command."""
+_COMMAND_HINT = re.compile(r"(?:(?<=To take it back, write )|(?=`/ecos drafts`))`/ecos ([^`]*)`")
+"""Matches the ``/ecos`` command in a hint on how to undo something or list drafts, to show it as a shell command."""
 
 
 def create_console(*, err: bool = False) -> Console:
@@ -50,7 +50,7 @@ def print_markdown(text: str) -> None:
         lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(text)
     )
     without_html = _INLINE_HTML.sub(lambda matched: matched["kept"] or "", unfolded)
-    with_shell_hints = _UNDO_HINT.sub(
+    with_shell_hints = _COMMAND_HINT.sub(
         lambda matched: f"`{shell_join((get_program_name(), *matched[1].split()))}`", without_html
     )
     create_console().print(Markdown(with_shell_hints, code_theme="ansi_dark"))

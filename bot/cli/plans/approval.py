@@ -10,6 +10,7 @@ from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.plans.drafting import parse_command_words
 from bot.cli.preflight.client import PreflightClient
 from bot.commands.parser import parse_terminal_command
 from bot.errors import UserMistake
@@ -51,6 +52,8 @@ def approve_draft(
     together: bool | None,
 ) -> int:
     """Approve the draft that ``words`` name, and return the exit code, which no finding changes."""
+    if not isinstance(parse_command_words(environment, ("approve", *words)), Approve):
+        return send_approval(environment, words)  # Its answer names the wrong word.
     split = _find_split(environment, words)
     if split is None and together is not None:
         raise UserMistake(

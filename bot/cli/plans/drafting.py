@@ -255,7 +255,12 @@ def _wait_for_draft_report(
     while True:
         if report := _find_decision(environment, make_report_cause(DraftId(draft))):
             return report
-        fetch_readiness_checks(environment)  # raises if the bot has ended
+        try:
+            fetch_readiness_checks(environment)
+        except Outage as outage:
+            raise Outage(
+                f"the bot has stopped before draft {draft} was written. Start it, and repeat this command ({outage})"
+            ) from None
         if needs_worker:
             jobs = call_as_operator(operator_environment, LIST_JOBS, Nothing())
             states = {job.state for job in jobs if job.queue == CREWS_QUEUE}

@@ -6,13 +6,14 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from bot.cli.client.targets import find_checkout_repository, parse_target
-from bot.cli.plans.sentence_argument import SENTENCE_HINT
+from bot.cli.plans.sentence_argument import SENTENCE_HINT, find_similar_file
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
 from bot.errors import Misconfigured, UserMistake
 from bot.features.plan_files.arguments import FileNamed
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 
+MIN_SUGGESTION_SIMILARITY = 0.75
 _FILE_URL = re.compile(
     r"(?P<repository>(?:https?://[^/]+|[\w-]+\.[\w.-]+)/[^/]+/[^/]+)/(?:blob|raw|blame|edit|tree)/"
     r"(?:refs/(?:heads|tags)/)?(?P<path>[^?#]+).*",
@@ -58,7 +59,18 @@ def parse_file_argument(argument: str, repository: str | None, host: str) -> Fil
     return _read_local_file(argument, repository, host)
 
 
+def refuse_mistyped_name(argument: str) -> None:
+    """Raise FileRefused if no file is called ``argument``, but a text file has nearly that name."""
+    path = os.path.expanduser(argument)  # noqa: PTH111 it never raises
+    name = None if os.path.exists(path) else find_similar_file(path, MIN_SUGGESTION_SIMILARITY)  # noqa: PTH110
+    if name and _TEXT_FILE_SUFFIX.search(name):
+        raise FileRefused(
+            argument, FileRefusalReason.NOT_FOUND, f'there is no such file, but there is "{name}"'
+        )
+
+
 def _read_local_file(argument: str, repository: str | None, host: str) -> FileNamed:
+    refuse_mistyped_name(argument)
     if " " in argument and not os.path.exists(os.path.expanduser(argument)):  # noqa: PTH110, PTH111
         raise FileRefused(
             argument, FileRefusalReason.NOT_FOUND, f"there is no such file. {SENTENCE_HINT}"

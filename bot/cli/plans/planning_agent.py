@@ -50,4 +50,11 @@ def run_planning_agent(
             finally:
                 await cancel_and_wait(progress_task)
 
-    asyncio.run(serve_draft())
+    try:
+        asyncio.run(serve_draft())
+    except KeyboardInterrupt:
+        _tell(
+            f"{profile} is stopped. The master issue stays open, and may get a proposal from its outline. "
+            "Repeat the command to plan again."
+        )
+        raise

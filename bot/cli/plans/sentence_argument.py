@@ -42,7 +42,7 @@ def is_sentence_argument(argument: str) -> bool:
     begins_like_path = _PATH_START.match(text) or _is_in_folder(text)
     if begins_like_path and not _REMARK_ON_PATH.fullmatch(text):
         return False
-    if similar_name := _find_similar_file(text):
+    if similar_name := find_similar_file(text):
         raise UserMistake(
             f'Nothing was written: there is no file "{text}". Did you mean "{similar_name}"? {SENTENCE_HINT}'
         )
@@ -57,7 +57,8 @@ def _is_in_folder(text: str) -> bool:
     return bool(slash) and os.path.isdir(folder) and not os.path.exists(text.split(maxsplit=1)[0])  # noqa: PTH110, PTH112
 
 
-def _find_similar_file(text: str) -> str | None:
+def find_similar_file(text: str, min_similarity: float = MIN_NAME_SIMILARITY) -> str | None:
+    """Return the path of the file whose name is most like that in the path ``text``, if one is close."""
     if len(text) > MAX_FILE_NAME_CHARS:
         return None
     path = Path(text)
@@ -66,5 +67,5 @@ def _find_similar_file(text: str) -> str | None:
     except (OSError, ValueError):
         return None
     names = {form.casefold(): file.as_posix() for file in files for form in (file.name, file.stem)}
-    matches = get_close_matches(path.name.casefold(), names, 1, MIN_NAME_SIMILARITY)
+    matches = get_close_matches(path.name.casefold(), names, 1, min_similarity)
     return names[matches[0]] if matches else None

@@ -6,7 +6,7 @@ import click
 
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.plans.drafting import parse_command_words, show_reply
-from bot.cli.plans.file_argument import is_file_argument
+from bot.cli.plans.file_argument import is_file_argument, refuse_mistyped_name
 from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
@@ -32,7 +32,7 @@ OPTIONS = (
         help="Let the coding agent of this profile read the code and plan. With none, no agent plans.",
     ),
 )
-_WHAT_TO_SPLIT = """An argument is missing. Say what to split: a sentence in quotes, a file, or an issue.
+_WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
   ecos split "add dark mode to web and api"
   ecos split plan.md --repository api
   ecos split "api#12\""""
@@ -49,7 +49,7 @@ def run_split(
 ) -> int:
     """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
     if not words:
-        return _ask_what_to_split()
+        return _ask_what_to_split("An argument is missing.")
     options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes)
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
@@ -63,20 +63,24 @@ def run_split(
     elif is_one_word and is_file_argument(words[0]):
         split = split_file
     elif repositories:
+        refuse_mistyped_name(words[0])
         raise UserMistake(
             "Nothing was written: --repository needs a file that exists, or a sentence in quotes"
         )
     elif not any(map(str.isdigit, "".join(words))) and not _names_item(environment, words):
-        return _ask_what_to_split()
+        if len(words) == 1:
+            refuse_mistyped_name(words[0])
+        return _ask_what_to_split("This is no file and no issue, and a sentence needs quotes.")
     else:
         return split_item(environment, (*words, *options.agent_words))
     _refuse_unknown_options(words[1:])
     return show_and_get_exit_code(split(environment, words, options), show_reply)
 
 
-def _ask_what_to_split() -> int:
-    reply = {"ok": False, "message": _WHAT_TO_SPLIT, "reason": MistakeKind.MISSING_ARGUMENT.value}
-    return show_and_get_exit_code(reply, lambda _: click.echo(_WHAT_TO_SPLIT))
+def _ask_what_to_split(problem: str) -> int:
+    text = f"{problem} {_WHAT_TO_SPLIT}"
+    reply = {"ok": False, "message": text, "reason": MistakeKind.MISSING_ARGUMENT.value}
+    return show_and_get_exit_code(reply, lambda _: click.echo(text))
 
 
 def _names_item(environment: Mapping[str, str], words: Sequence[str]) -> bool:

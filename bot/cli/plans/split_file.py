@@ -7,15 +7,19 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from bot.cli.client.checkout import find_github_host
+from bot.cli.client.ledger import open_ledger_view
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
-from bot.config.variables import PLANNER_VARIABLE
+from bot.config.variables import NO_AGENT, PLANNER_VARIABLE
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
 from bot.features.plan_files.operations import PREVIEW, WRITE
 from bot.features.split.planner_choice import choose_planning_profile
+from bot.record.draft import DraftAuthorKind, DraftPurpose
+from bot.state.views import get_issue_ref
 from bot.system.terminal import get_program_name, shell_join
 
 
@@ -43,10 +47,20 @@ def split_file(
     repository = options.repositories[-1] if options.repositories else None
     file = parse_file_argument(words[0], repository, find_github_host(environment))
     file = replace(file, agent=options.agent)
+    if ignored := [name for name in options.repositories if name != repository]:
+        print_safe_text(
+            f"A file has one master issue, so only the last --repository counts: {repository}. "
+            f'For work in {", ".join(ignored)}, name it in the file, as in "{ignored[0]}: Add a table".',
+            err=True,
+        )
     preview = call_as_operator(environment, PREVIEW, file)
     keep_neighbours = _read_neighbours(environment, words[0], file)
     if preview.issue and not preview.is_changed:
         keep_neighbours(preview.issue)
+        if should_plan_again(environment, preview.issue, options):
+            return request_split(
+                environment, preview.issue, words[1:], options, source="the file's text"
+            )
         retry_command = shell_join(
             (get_program_name(), "split", preview.issue, *words[1:], *options.agent_words)
         )
@@ -80,6 +94,18 @@ def _read_neighbours(
 
     neighbours = local_neighbours.collect_neighbours(argument, file.home)
     return lambda item: local_neighbours.keep_neighbours(environment, item, neighbours)
+
+
+def should_plan_again(environment: Mapping[str, str], item: str, options: SplitOptions) -> bool:
+    """Tell whether ``item`` has an unedited proposal from its outline, although a planner was or is asked for."""
+    with open_ledger_view(environment) as ledger:
+        return any(
+            draft.fault or options.agent not in ("", NO_AGENT)
+            for draft in OPEN_DRAFTS.of(ledger.state).values()
+            if draft.purpose is DraftPurpose.SPLIT and draft.engine is DraftAuthorKind.TEMPLATE
+            if not (draft.edits or draft.edited_at)
+            if str(get_issue_ref(ledger.state, draft.item)) == item
+        )
 
 
 def request_split(

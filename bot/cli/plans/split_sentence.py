@@ -14,7 +14,7 @@ from bot.cli.client.targets import find_checkout_repository
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply
 from bot.cli.plans.proposal_address import describe_proposal_address
-from bot.cli.plans.split_file import SplitOptions, request_split
+from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
 from bot.cli.terminal import require_confirmation
 from bot.errors import Misconfigured, UserMistake
 from bot.features.plan_files.arguments import (
@@ -43,7 +43,8 @@ def split_sentence(
     typed = TypedPlan(text, options.repositories, _find_checkout(environment), options.agent)
     confirmed = _agree_on_repositories(environment, typed, yes=options.yes)
     preview = confirmed.preview
-    if preview.issue and (preview.draft or preview.is_filed) and not wish:
+    is_repeated = (preview.draft or preview.is_filed) and not wish
+    if preview.issue and is_repeated and not should_plan_again(environment, preview.issue, options):
         return _report_repetition(environment, preview.issue, preview.draft, options)
     if wish and not preview.has_planner:
         raise UserMistake(

@@ -37,6 +37,12 @@ class ReadingWorker:
         do_reading = await asyncio.to_thread(_import_runner)
         try:
             await do_reading(self.environment, job.profile, job.name, print_with_time)
+        except asyncio.CancelledError:
+            print_with_time(
+                f"{job.profile} is stopped before it has planned {job.item}, which may get a proposal "
+                "from its outline instead. After the next start, split it again."
+            )
+            raise
         except (Misconfigured, Outage, UserMistake) as error:
             print_with_time(f"{job.profile} cannot read for {job.item}: {error}")
             if not reading.token:

@@ -82,12 +82,19 @@ class Editor:
     ending_html: str
     """The closing sections of the proposal, without the questions."""
     has_planner: bool
+    is_from_outline: bool
     unplaced: Sequence[tuple[str, str]]
     """The name and typed value of each field or question that the proposal no longer has."""
 
 
 def build_editor(
-    text: str, plan: IssueId, readers: Audience, typed: TypedInput, *, has_planner: bool
+    text: str,
+    plan: IssueId,
+    readers: Audience,
+    typed: TypedInput,
+    *,
+    has_planner: bool,
+    is_from_outline: bool,
 ) -> Editor:
     """Return the form for the proposal ``text``. ``readers`` sees what both the viewer and the plan's readers see."""
     saved = read_fields(text)
@@ -118,6 +125,7 @@ def build_editor(
         wish=typed.wish,
         ending_html=render_markdown(ending, readers.pages),
         has_planner=has_planner,
+        is_from_outline=is_from_outline,
         unplaced=[
             (name, value)
             for name, value in all_typed.items()

@@ -40,7 +40,7 @@ from bot.features.split.texts import SplitRefused
 from bot.features.split.wish import MAX_WISH_LENGTH
 from bot.features.split.writer import COMMENT_PADDING
 from bot.record.action import make_action_id
-from bot.record.draft import DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.inbound import Actor, DashboardCommandSubmitted
 from bot.record.message import MistakeKind
 from bot.record.text import Span
@@ -59,6 +59,12 @@ _HIDDEN_TEXT_MESSAGE = message(
     "Remove what GitHub could hide: `<!`, `<?`, link definitions and invisible characters."
 )
 SAVED_MESSAGE = message("Your changes are saved, also in the comment on GitHub.")
+_WORDS_NOT_SAVED_MESSAGE = message(
+    "Your edits are saved. Answers and wishes are not: they count only if you ask for a revision now."
+)
+_PLAN_ANEW_WISH = (
+    "The last proposal only follows the outline. Read the code, and plan the work properly."
+)
 
 
 class _Refused(UserMistake):
@@ -146,7 +152,9 @@ async def _save_draft(form: _Submission) -> str | FormPage:
     if not typed.words_for_planner and typed.together in (None, preselected):
         return f"/drafts/{form.name}"
     page = await _show_form_again(form.name, form.viewer, form.request, typed, ())
-    return replace(page, confirmation=SAVED_MESSAGE)
+    return replace(
+        page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else SAVED_MESSAGE
+    )
 
 
 async def _approve_draft(form: _Submission) -> str:
@@ -195,6 +203,8 @@ async def _revise_draft(form: _Submission) -> str:
     await _require_editable(form)
     if not has_planner(calls.ports, form.draft.agent):
         raise UserMistake(message("A revision needs a planner: your coding agent, or a model."))
+    if not words and form.draft.engine is DraftAuthorKind.TEMPLATE:
+        words = _PLAN_ANEW_WISH  # As a wish, it keeps the planner and the person's edits.
     if not words:
         raise UserMistake(message("Answer a question, or say what the planner should change."))
     if len(words) > MAX_WISH_LENGTH:

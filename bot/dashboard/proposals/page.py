@@ -36,7 +36,7 @@ from bot.features.split.inheritance import inherit_needs
 from bot.features.split.planner_choice import choose_planning_profile, has_planner
 from bot.features.split.texts import TEXTS
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.model import State
 from bot.vocabulary import DraftId, IssueId, Language, TextId
 
@@ -149,7 +149,11 @@ async def describe_draft(
     if not text:
         return page
     readers = narrow_to_readers(viewer, draft.item)
-    build = partial(build_editor, has_planner=has_planner(parts.calls.ports, draft.agent))
+    build = partial(
+        build_editor,
+        is_from_outline=draft.engine is DraftAuthorKind.TEMPLATE,
+        has_planner=has_planner(parts.calls.ports, draft.agent),
+    )
     return replace(
         await run_in_thread(_add_saved_split, page, text, parts.pages),
         editor=await run_in_thread(build, text, draft.item, readers, typed),

@@ -24,8 +24,8 @@ class TypedInput:
 
     @property
     def words_for_planner(self) -> str:
-        """The answers, each after its question, and then the wish."""
-        answers = (f"{question} → {answer}" for question, answer in self.answers.items())
+        """The answers, each in quotes after its question, and then the wish."""
+        answers = (f"{question} → “{answer}”" for question, answer in self.answers.items())
         return "\n".join((*answers, self.wish)).strip()
 
 

@@ -1,6 +1,7 @@
 """Chooses the repositories of a typed plan, and among them the one for its master issue. Pure."""
 
 from collections.abc import Collection, Sequence
+from difflib import get_close_matches
 
 from bot.features.plan_files.arguments import TypedPlan
 from bot.features.plan_files.master_issue import MAX_REPOSITORY_NAME_CHARS
@@ -92,10 +93,15 @@ def _require_repository(name: str, repo_by_name: dict[str, RepoId | None]) -> Re
         return repo
     shown_name = to_plain_line(name, MAX_REPOSITORY_NAME_CHARS)
     problem = "several repositories" if name.casefold() in repo_by_name else "no repository"
+    advice = "Write OWNER/NAME as on GitHub"
+    if name.casefold() not in repo_by_name and (
+        similar := get_close_matches(shown_name.casefold(), repo_by_name, 1)
+    ):
+        advice = f'The nearest name is "{similar[0]}"'
     raise FileRefused(
         "",
         FileRefusalReason.UNKNOWN_REPOSITORY,
-        f'ecos knows {problem} "{shown_name}" in which it can file issues. Write OWNER/NAME as on GitHub',
+        f'ecos knows {problem} "{shown_name}" in which it can file issues. {advice}',
         shown_name,
     )
 

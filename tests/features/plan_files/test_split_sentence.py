@@ -36,7 +36,7 @@ SENTENCE = "add dark mode to web and api"
         ("/health returns 500", True),
         ("/api/cards/{id} should return 404", True),
         ("update the install guide in setup.md", True),
-        ("/home/jean/my old gift cards.md", False),
+        ("/plans/my old gift cards.md", False),
         ("darkmode", False),
         ("gift cards.md", False),
         ("plan de migration.md", False),
@@ -153,13 +153,18 @@ async def test_sentence_never_makes_a_private_name_public(tmp_path, capfd):
 @long
 async def test_bad_arguments_are_explained_and_open_no_issue(tmp_path, capfd, monkeypatch):
     monkeypatch.chdir(tmp_path)
+    (tmp_path / "prd.md").write_text("- [x] Store cards", "utf-8")
     refusals = {
+        ("pdr.md",): 'there is "prd.md"',
+        ("prd",): 'there is "prd.md"',
+        ("prd.md", "--repository", "api", "--repository", "web"): "last --repository counts: web",
+        (SENTENCE, "--repository", "ap"): 'nearest name is "api"',
         (): "a sentence in quotes",
         ("",): "empty",
         (" ? ! ",): "empty",
         ("<!-- add it to web -->",): "empty",
         ("add it to web " * 9_000,): "4,000 characters",
-        ("add", "dark", "mode"): "a sentence in quotes",
+        ("add", "dark", "mode"): "a sentence needs quotes",
         ("darkmode", "--repository", "api"): "a file that exists",
         ("add dark mode",): "--repository NAME",
         (SENTENCE, "--repository", "wep"): 'no repository "wep"',
