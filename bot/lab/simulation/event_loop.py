@@ -135,7 +135,10 @@ class VirtualLoop(asyncio.AbstractEventLoop):
         def run() -> None:
             if not done.cancelled():
                 try:
-                    done.set_result(func(*args))
+                    try:
+                        done.set_result(func(*args))
+                    except Exception as error:  # noqa: BLE001 a real thread passes it to its caller too
+                        done.set_exception(error)
                 except UserMistake as mistake:
                     done.set_exception(mistake)
 
