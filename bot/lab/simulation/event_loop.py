@@ -13,6 +13,7 @@ from inspect import CORO_CREATED, getcoroutinestate
 from typing import Any, Protocol, TypeVar, TypeVarTuple
 
 from bot.errors import UserMistake
+from bot.features.drafts.writers.draft_writer import NoDraft
 
 Result = TypeVar("Result")
 Arguments = TypeVarTuple("Arguments")
@@ -135,12 +136,9 @@ class VirtualLoop(asyncio.AbstractEventLoop):
         def run() -> None:
             if not done.cancelled():
                 try:
-                    try:
-                        done.set_result(func(*args))
-                    except Exception as error:  # noqa: BLE001 a real thread passes it to its caller too
-                        done.set_exception(error)
-                except UserMistake as mistake:
-                    done.set_exception(mistake)
+                    done.set_result(func(*args))
+                except (UserMistake, NoDraft) as refusal:
+                    done.set_exception(refusal)
 
         self.call_later(THREAD, run)
         return done
