@@ -6,6 +6,7 @@ from bot.text.units.finder import find_units
 from bot.text.units.wording import list_created_paths
 
 PROSE = "A loan lasts three weeks.\n" * 30
+TWO_TASKS = "## Task 1\n- [ ] Lend\n## Task 2\n- [ ] Fine\n"
 TODOS = """---
 todos:
   - id: store
@@ -55,10 +56,73 @@ def read_order(text):
         ("".join(f"## {name}\n" + "- [ ] Sort\n" * 8 for name in ("In", "Up")), ["In", "Up"]),
         ("## Phase 1\n- [ ] A\n- [ ] B\n## Phase 2\n- [ ] C", ["A", "B", "C"]),
         ("- [x] Lend", []),
+        ("## Phase 1: All\n- [ ] 1. A\n  - a\n  - b\n- [ ] 2. B\n  - c\n  - d", ["1. A", "2. B"]),
+        ("Add fines.\n- [x] Draft written", ["whole"]),
+        (
+            "<goal>\nLend.\n</goal>\n\n<done>\n\n- [ ] It lends\n- [ ] It is fast\n</done>",
+            ["whole"],
+        ),
     ],
 )
 def test_unit_is_the_one_that_the_author_meant(text, titles):
     assert [*read_order(text)] == titles
+
+
+@pytest.mark.parametrize(
+    ("heading", "opening"),
+    [
+        ("**Story 1.{}: Loans**", ""),
+        ("## Module {}: Loans", ""),
+        ("## {}. Loans", "Add them to `desk/loans.py`."),
+        ("## Loans of kind {}", "**Goal:** fewer queues"),
+    ],
+)
+def test_features_of_like_shape_are_units(heading, opening):
+    features = "".join(f"{heading.format(number)}\n\n{opening}\n{PROSE}\n" for number in (1, 2, 3))
+
+    assert len(read_order(f"# Desk\n## Overview\nFor books.\n\n{features}## 4. Risks\nFew.")) == 3
+
+
+@pytest.mark.parametrize(
+    ("ending", "count"),
+    [
+        ("## Task 3: Test the implementation\n- Start it\n- Click around", 2),
+        ("## Task 3: Run quality gates\n- `npm test`", 2),
+        ("## Task 3: Review screen\n- [ ] Show the comments\n- [ ] Verify it renders", 3),
+        (f"## Task 3: Testing and validation\n- [ ] Write unit tests\n\n{PROSE}", 3),
+        ("## Task 3: Polish\n- [ ] Run the linter\n- [ ] Review the diff", 2),
+        ("## Task 3: Validation checkpoints for loans", 2),
+        ("## Rollback plan\n- [ ] Remove the table", 2),
+        ("## Bugs\n- [ ] Crash on logout", 3),
+        ("## Constraints\n- [ ] Add a unique index", 3),
+        ("## Timeline\n### Week 1\n- [ ] Add a\n- [ ] Add b\n- [ ] Add c", 3),
+    ],
+    ids=lambda value: str(value)[:30],
+)
+def test_what_follows_the_tasks_is_a_unit_only_if_it_changes_something(ending, count):
+    assert len(read_order(TWO_TASKS + ending)) == count
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["Commit the loan after each scan", "Run pytest in CI", "Make sure the export works offline"],
+)
+def test_task_that_only_sounds_like_a_check_is_a_unit(line):
+    assert [*read_order(f"- [ ] Lend\n- [ ] {line}")] == ["Lend", line]
+
+
+def test_phases_of_two_tracks_stay_apart():
+    text = "## Server\n### Phase 1: Tables\n### Phase 2: Routes\n## App\n### Phase 1: Screens"
+
+    assert len(read_order(text)) == 3
+
+
+def test_small_change_beside_the_tasks_goes_with_the_nearest():
+    assert find_units(f"## Setup\nCreate the package.\n{TWO_TASKS}").units[0].attached == {1, 2}
+
+
+def test_steps_are_found_beyond_the_limits_of_the_parser():
+    assert len(read_order(f"## Steps\n1. Lend\n{PROSE * 100}2. Fine")) == 2
 
 
 def test_task_is_found_beyond_the_limits_of_the_parser():

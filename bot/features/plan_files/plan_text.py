@@ -21,11 +21,16 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.plain import to_plain_line
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.secrets import SecretScanner
+from bot.text.units.goal import find_goal
 
 MAX_FILE_TITLE_CHARS = 200
 """The maximum length of a title that is taken from the file, in code points."""
 MAX_GITHUB_TITLE_CHARS = 256
 """The maximum length of a title that GitHub accepts, in code points."""
+_GENERIC_TITLE = re.compile(
+    r"(?:\W|implementation|plan|tasks|to.?do|prd|goal|objecti(?:ve|f)|overview|summary)*",
+    re.IGNORECASE,
+)
 _LINE_MARKER = re.compile(
     r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE
 )
@@ -91,7 +96,7 @@ def _shorten_plan(title: str, text: str, file_text: str) -> PlanText:
 
 def _choose_title(path: PurePosixPath, content: str) -> str:
     """Choose the issue's title: the one in the front matter, or else the first top-level heading, or else the
-    file's name.
+    first sentence of the goal, or else the file's name.
 
     Some tools call each plan ``tasks.md`` and give it the same heading, so such a file is named after its
     folder.
@@ -101,10 +106,19 @@ def _choose_title(path: PurePosixPath, content: str) -> str:
         return title
     if path.stem == "tasks" and path.parent.name:
         return to_plain_line(path.parent.name, MAX_FILE_TITLE_CHARS)
-    content = content[front_matter.span.stop :]
+    content = strip_hidden_text(content[front_matter.span.stop :])
+    goal = find_goal(content)
+    heading = _read_top_heading(content[: goal.start] if goal else content)
+    sentence = re.split(r"(?<!\.\w)\.(?: |$)|。", goal.words)[0] if goal else ""
+    better = (front_matter.get("name"), sentence) if _GENERIC_TITLE.fullmatch(heading) else ()
+    titles = (to_plain_line(words, MAX_FILE_TITLE_CHARS) for words in (*better, heading, path.stem))
+    return next(filter(None, titles), "Plan")
+
+
+def _read_top_heading(content: str) -> str:
     for line in parse_markdown(content).lines:
         if line.block is BlockKind.HEADING and find_heading_level(line, content) == 1:
             words = "".join(render_piece_as_plain_text(piece, content) for piece in line.pieces)
             if title := to_plain_line(words, MAX_FILE_TITLE_CHARS):
                 return title
-    return to_plain_line(path.stem, MAX_FILE_TITLE_CHARS) or "Plan"
+    return ""

@@ -5,7 +5,11 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN
-from bot.text.order.dependency_phrases import SENTENCE_END, compile_line_wrapped_regex
+from bot.text.order.dependency_phrases import (
+    SENTENCE_END,
+    compile_line_wrapped_regex,
+    may_state_dependency,
+)
 from bot.text.order.names import (
     PHASE_WORDS,
     OrderNodes,
@@ -156,8 +160,20 @@ class SequentialOrderReader:
             if _WORK_WORDS.search(sentence) or sentence.endswith(
                 ("(", ", "), 0, order_phrase.start()
             ):
+                if self._lists_dependencies(section):
+                    return ()
                 return self._return_sections_once_per_key(section, section.children)
         return ()
+
+    def _lists_dependencies(self, section: PlanSection) -> bool:
+        """Return whether most entries are like "A1 before A3", so that their own order says nothing."""
+        statements = [
+            child
+            for child in section.children
+            if not (child.work or child.number) and may_state_dependency(child.title)
+            if len(self._names.find_work_name_groups(child.title)) > 1
+        ]
+        return 2 * len(statements) > len(section.children)
 
     def _return_sections_once_per_key(
         self, key: PlanSection | str, sections: Sequence[PlanSection]

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from bot.text.headings import MAX_LABEL_CHARS
 from bot.text.lazy_pattern import compile_lazily
+from bot.text.plan.changes import CHANGE
 from bot.text.plan.line_hierarchy import LineWithAncestors
 
 _SUBJECT_OF_RULES = (
@@ -24,6 +25,9 @@ _RULES_TITLE = compile_lazily(
 """Matches the title of rules for the work. "Business rules" and "Firewall rules" may be things to build."""
 _RULE = compile_lazily(
     r"\W*(?:never|always|do not|don['’]t|no|jamais|toujours|ne|pas|aucune?) ", re.IGNORECASE
+)
+_HABIT = compile_lazily(
+    r"\b(?:each|every|all|always|only|when|before|chaque|tou(?:te|jour)?s|avant)\b", re.IGNORECASE
 )
 _RULES_WORD = compile_lazily(r"\b(?:rules|r[èe]gles)\b", re.IGNORECASE)
 _SCHEDULE_TITLE = compile_lazily(
@@ -60,7 +64,19 @@ def find_rules(places: Sequence[LineWithAncestors]) -> set[LineWithAncestors]:
         if is_rules_title(title.line.text)
         or (_RULES_WORD.search(title.line.text) and any(map(_RULE.match, entries_by_title[title])))
     }
-    return {place for place in places if not titles.isdisjoint(place.above)}
+    # A title of one word, such as "Constraints", may also be about things to build.
+    certain = {title for title in titles if len(re.findall(r"[^\W\d]+", title.line.text)) > 1}
+    return {
+        place
+        for place in places
+        if not (certain if is_box_for_one_change(place) else titles).isdisjoint(place.above)
+    }
+
+
+def is_box_for_one_change(place: LineWithAncestors) -> bool:
+    """Return whether ``place`` is a checkbox like "Add an index", and not like "Add a test for each fix"."""
+    words = place.line.text
+    return place.has_box and bool(CHANGE.match(words)) and not _HABIT.search(words)
 
 
 def find_schedules(places: Sequence[LineWithAncestors]) -> set[LineWithAncestors]:

@@ -14,7 +14,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
 from bot.text.plan.line_hierarchy import LineWithAncestors
-from bot.text.plan.no_work import find_rules, find_schedules
+from bot.text.plan.no_work import find_rules, find_schedules, is_box_for_one_change
 from bot.text.plan.numbering import PHASE_NAME
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import normalize_words
@@ -46,6 +46,7 @@ _LATER_TITLE = compile_lazily(
     r"(?:^\W*(?:[0-9.]+ )?|[(\[—–] ?)"
     r"(?:postponed|deferred|on hold|later|report[ée]e?s?|plus tard|post.mvp"
     r"|future(?: (?:work|enhancements|improvements|features|ideas|considerations))?"
+    r"|(?:\w+ )?(?:for the future|pour le futur|for later)"
     r"|(?:am[ée]liorations|[ée]volutions) futures)\W*(?:\([^()]*\))?$",
     re.IGNORECASE,
 )
@@ -116,14 +117,15 @@ class StepsAndCriteria:
 def find_steps(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
     """Find the steps among the lines of a plan, and the criteria that have a mark in place of a checkbox.
 
-    Rules and schedules are passed over, unless the plan lists its work nowhere else.
+    Rules and schedules are passed over, unless the plan lists most of its work there.
     """
     rules = find_rules(places)
     for passed_over in filter(None, (rules | find_schedules(places), rules)):
         others = [place for place in places if place not in passed_over]
         steps = _find_steps_among(others)
-        has_boxes = any(place.has_box and place.topic not in _NON_WORK_TOPICS for place in others)
-        if steps.work or has_boxes:
+        box_count = sum(place.has_box and place.topic not in _NON_WORK_TOPICS for place in others)
+        scheduled_count = sum(map(is_box_for_one_change, passed_over - rules))
+        if len(steps.work) + box_count >= max(scheduled_count, 1):
             steps.no_work.update(place.line.start for place in passed_over)
             return steps
     return _find_steps_among(places)

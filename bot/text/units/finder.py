@@ -16,18 +16,30 @@ from bot.text.plan.steps import (
 )
 from bot.text.plan.table import has_status_owner_or_dependency_column, is_dependency_column
 from bot.text.units import surroundings
+from bot.text.units.features import find_feature_sections, is_chapter_title
 from bot.text.units.layout import Block, PlanLayout
-from bot.text.units.names import SectionKind, SectionName, strip_section_name
+from bot.text.units.names import SectionKind, strip_section_name
 from bot.text.units.order import order_units
-from bot.text.units.sections import MAX_UNGROUPED_TASKS, find_work_sections, has_numbered_boxes
+from bot.text.units.sections import (
+    MAX_UNGROUPED_TASKS,
+    find_work_sections,
+    has_numbered_boxes,
+    is_same_phase,
+)
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
-from bot.text.units.wording import asks_for_change, is_about_checks, is_only_check
+from bot.text.units.wording import (
+    asks_for_change,
+    is_about_checks,
+    is_about_paperwork,
+    is_only_check,
+)
 
 MAX_LINES_AROUND_STEPS = 20
 """The most lines of other text beside which a shorter plain list is still the plan's work."""
 MAX_LINES_AROUND_BOXES = 100
 """The same for checkboxes, and for a table that tracks its rows."""
 _STORY_TITLE = compile_lazily(r"\W*(?:user )?story(?: statement)?\W*(?::.*)?", re.IGNORECASE)
+_ROLLBACK_TITLE = compile_lazily(r"[\W\d]*(?:roll ?back|retour arrière|回[滚滾])", re.IGNORECASE)
 _UNUSUAL_BOX = compile_lazily(r"^\[.\]\\?\*? ")
 
 
@@ -82,16 +94,34 @@ class _UnitFinder:
         self._layout = layout
         self._tasks = [block for block in layout.blocks if block.is_task]
         self._has_items = any(task.has_item for task in self._tasks)
+        if self._is_only_paperwork_ticked():
+            self._tasks = []
+
+    def _is_only_paperwork_ticked(self) -> bool:
+        """Return whether the only boxes are like "[x] Draft approved", while the work is in prose."""
+        has_prose = any(not block.place.level for block in self._layout.blocks)
+        return has_prose and all(
+            is_about_paperwork(task.words) and not (task.is_open_task or task.has_item)
+            for task in self._tasks
+        )
 
     def choose_units(self) -> list[Unit]:
         layout = self._layout
         sections = find_work_sections(layout)
-        listed = self._find_listed_units()
+        listed = self._find_listed_units() if self._tasks else []
         if not self._has_items and self._is_single_story(sections):
             return self._make_whole_unit(UnitKind.TASK)
         if not self._has_items and self._is_single_change(sections, listed):
-            return self._make_whole_unit(UnitKind.GROUP)
-        if self._is_table_with_dependencies(listed) or _do_phases_only_order(sections, listed):
+            whole = self._make_whole_unit(UnitKind.GROUP)
+            may_have_features = not sections and any(unit.is_open for unit in whole)
+            sections = find_feature_sections(layout) if may_have_features else []
+            if not sections:
+                return whole
+        if (
+            self._is_table_with_dependencies(listed)
+            or _do_phases_only_order(sections, listed)
+            or self._do_phases_only_group(sections, listed)
+        ):
             units = listed
         elif sections:
             units = self._add_work_outside(self._convert_sections(sections), listed)
@@ -103,6 +133,7 @@ class _UnitFinder:
         )
         if not is_flat:
             surroundings.attach_closing_checks(units, layout)
+            surroundings.attach_small_changes(units, layout)
             order_units(units, layout)
         return units
 
@@ -110,6 +141,8 @@ class _UnitFinder:
         """Return whether the text calls itself one story or one task."""
         layout = self._layout
         if is_single_task_file(read_front_matter(layout.source), layout.places):
+            return True
+        if layout.has_tags_for_sections:
             return True
         if layout.title and layout.title.kind in (SectionKind.STORY, SectionKind.TASK):
             return True
@@ -126,8 +159,7 @@ class _UnitFinder:
             )
         layout = self._layout
         listed_size = sum(layout.count_filled_lines(unit.lines) for unit in listed)
-        body = range(layout.body_start, len(layout.lines) + 1)
-        other_size = layout.count_filled_lines(body) - listed_size
+        other_size = layout.count_filled_lines(layout.body) - listed_size
         is_tracked = any(
             task.place.has_box
             or not task.is_open_task
@@ -138,6 +170,23 @@ class _UnitFinder:
         limit = MAX_LINES_AROUND_BOXES if is_tracked else MAX_LINES_AROUND_STEPS
         is_mostly_prose = other_size > max(limit, 2 * listed_size)
         return not listed or (is_mostly_prose and not self._is_table_with_dependencies(listed))
+
+    def _do_phases_only_group(self, sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
+        """Return whether the phases hold a few checkboxes like "3. Loans", each with steps of its own."""
+        heads = self._layout.list_blocks_at(unit.first for unit in listed)
+        are_phases = all(
+            section.kind is SectionKind.PHASE and section.has_boxes for section in sections
+        )
+        return (
+            are_phases
+            and 1 < len(heads) <= MAX_UNGROUPED_TASKS
+            and all(
+                head.place.has_box
+                and read_task_number(head.words).isdecimal()
+                and len(head.below) > 1
+                for head in heads
+            )
+        )
 
     def _is_table_with_dependencies(self, listed: Sequence[Unit]) -> bool:
         """Return whether the work is a few rows that each say what they wait for."""
@@ -189,19 +238,21 @@ class _UnitFinder:
 
     def _is_parent_by_number(self, block: Block) -> bool:
         following = self._layout.block_at.get(block.last + 1)
-        number = read_task_number(block.words) if block.place.has_box else ""
+        has_box = block.place.has_box or _UNUSUAL_BOX.match(block.place.line.text)
+        number = read_task_number(_UNUSUAL_BOX.sub("", block.words)) if has_box else ""
         return bool(number and following and following.words.startswith(f"{number}."))
 
     def _convert_sections(self, sections: Sequence[Block]) -> list[Unit]:
         """Make a unit of each section. A phase that the plan tells twice is one unit."""
         units: list[Unit] = []
-        phases = dict[SectionName | None, Unit]()
+        block_at = self._layout.block_at
         for section in sections:
-            is_phase = section.kind is SectionKind.PHASE
-            is_group = is_phase or section.kind is SectionKind.NUMBER
+            is_group = section.kind in (SectionKind.PHASE, SectionKind.NUMBER, None)
             unit = self._make_unit(UnitKind.GROUP if is_group else UnitKind.TASK, section)
-            same = phases.setdefault(section.name, unit) if is_phase else unit
-            if self._layout.block_at[same.first].heading is section.heading:
+            same = next(
+                (other for other in units if is_same_phase(section, block_at[other.first])), None
+            )
+            if same is None:
                 units.append(unit)
             else:
                 same.lines |= unit.lines
@@ -223,6 +274,8 @@ class _UnitFinder:
         for other in listed:
             block = block_at[other.first]
             if not taken.isdisjoint(other.lines):
+                continue
+            if block.heading and _ROLLBACK_TITLE.match(block.heading.words):
                 continue
             if block.name in unit_by_name:
                 unit_by_name[block.name].summaries |= other.lines
@@ -246,7 +299,12 @@ class _UnitFinder:
         if not block.has_boxes or heading is None:
             return block.has_boxes
         is_task = TASK_ID.match(block.words) or asks_for_change(block.words)
-        return bool(is_task or announces_steps(heading.words))
+        is_aside = is_only_check(block.words) or any(
+            is_chapter_title(outer.words) or is_about_checks(outer.words)
+            for outer in block.above
+            if outer is not self._layout.title
+        )
+        return bool(is_task or announces_steps(heading.words)) or not is_aside
 
     def _group_if_many(self, listed: list[Unit]) -> list[Unit]:
         """Return a unit for each heading if ``listed`` has many open tasks under several headings."""

@@ -2,7 +2,7 @@
 
 import re
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import accumulate
@@ -28,8 +28,9 @@ from bot.text.units.names import SectionKind, SectionName, read_section_name
 
 _MAX_WORDS_CHARS = 400
 _BOLD_LINE = compile_lazily(r"\*\*[^*]{1,120}\*\* ?(?::|\([^()]*\):?)?\s*")
-_KEPT_OF_LONG_TEXT = (r"#+ |\s*[-*+] \[.\]", r"#+ ")
-"""The lines to read of a text that is too long: its headings and checkboxes, or else only its headings."""
+_SECTION_TAG = compile_lazily(r"^<(?!details|div|table|p>|center)(\w+)>$", re.MULTILINE)
+_KEPT_OF_LONG_TEXT = (r"#+ |\s*[-*+] \[.\]|[0-9]+[.)] |[-*+] |\|", r"#+ |\s*[-*+] \[.\]", r"#+ ")
+"""The lines to read of a text that is too long: headings, lists and tables, and then less and less of them."""
 
 
 @dataclass(eq=False)
@@ -92,6 +93,7 @@ class PlanLayout:
         self.lines = text.split("\n")
         self.body_start = text.count("\n", 0, read_front_matter(text).span.stop + 1) + 1
         """The number of the first line after the front matter."""
+        self.body = range(self.body_start, len(self.lines) + 1)
         document = self._parse_structure()
         self.source = document.source
         """The text without its code, to which all offsets refer. Each line keeps its number."""
@@ -113,6 +115,16 @@ class PlanLayout:
     def list_blocks_at(self, lines: Iterable[int]) -> list[Block]:
         """List the blocks that begin at any of ``lines``, in the order of the text."""
         return [self.block_at[number] for number in sorted(lines) if number in self.block_at]
+
+    def join_lines(self, lines: Iterable[int]) -> str:
+        return "\n".join(self.lines[number - 1] for number in sorted(lines))
+
+    @cached_property
+    def has_tags_for_sections(self) -> bool:
+        """Whether the text is divided by tags such as ``<goal>``, as the prompt for one job is."""
+        body = self.join_lines(self.body).lstrip()
+        tags = {*_SECTION_TAG.findall(body)}
+        return bool(_SECTION_TAG.match(body)) and len(tags) > 1
 
     def count_filled_lines(self, lines: Iterable[int]) -> int:
         return sum(bool(self.lines[number - 1].strip()) for number in lines)
@@ -156,6 +168,11 @@ class PlanLayout:
             yield block
 
 
+def keep_outermost(blocks: Sequence[Block]) -> list[Block]:
+    all_blocks = set(blocks)
+    return [block for block in blocks if all_blocks.isdisjoint(block.above)]
+
+
 def _find_title(headings: list[Block]) -> Block | None:
     """Return the heading of the whole text. The first of several phases or tasks is none."""
     if not headings or headings[0].place.level > 1:
@@ -167,5 +184,5 @@ def _find_title(headings: list[Block]) -> Block | None:
 
 def _turn_bold_name_into_heading(line: str) -> str:
     name = read_section_name(line) if _BOLD_LINE.fullmatch(line) else None
-    is_section = name and name.kind in (SectionKind.PHASE, SectionKind.TASK)
+    is_section = name and name.kind in (SectionKind.PHASE, SectionKind.TASK, SectionKind.STORY)
     return f"###### {line}" if is_section else line

@@ -11,6 +11,7 @@ from bot.text.relations import strip_accents
 from bot.text.units.layout import Block, PlanLayout
 from bot.text.units.names import SectionKind, SectionName, list_section_names
 from bot.text.units.unit import Unit
+from bot.text.units.wording import find_named_files
 
 _PARALLEL = r"(?:(?:in |en )?parallele?|independ[ae]nte?s?|(?:in )?any (?:time|order))"
 _PARALLEL_MARK = compile_lazily(
@@ -31,11 +32,15 @@ _OTHER_RELATION = compile_lazily(
     re.IGNORECASE,
 )
 """Matches the rest of a clause whose names are not waited for."""
+_NARRATION = compile_lazily(
+    r"\W*(?:after|apres) [^:]*[0-9],? (?:the|an?|we|it|l[ea]s?|on) ", re.IGNORECASE
+)
+"""Matches a sentence such as "After task 1 the cache is warm", which frees a unit from no other."""
 _EVERYTHING = compile_lazily(r"\b(?:all|every|tou(?:te)?s)\b", re.IGNORECASE)
 
 
 def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
-    """Set what each of ``units`` waits for."""
+    """Set what each of ``units`` waits for. Two that name the same file never run side by side."""
     stated = _StatedOrderReader(units, layout).read_needs()
     lines_of_units = {number for unit in units for number in unit.lines}
     is_any_order = any(
@@ -43,6 +48,9 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
         for block in layout.blocks
         if block.first not in lines_of_units
     )
+    files = {
+        unit: find_named_files(layout.join_lines(unit.lines - unit.attached)) for unit in units
+    }
     earlier: list[Unit] = []
     beside: list[Unit] = []
     for unit in units:
@@ -54,9 +62,11 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
             beside = []
         unit.states_order = unit in stated
         unit.after = [*stated.get(unit, earlier)]
-        if _is_story(
-            block
-        ):  # What stories say of each other does not free them from the groundwork.
+        unit.always_after = [other for other in (*earlier, *beside) if files[unit] & files[other]]
+        if any(_NARRATION.match(strip_accents(inner.words)) for inner in block.below):
+            unit.always_after += earlier
+        # What stories say of each other does not free them from the groundwork.
+        if _is_story(block):
             unit.after += (
                 other for other in earlier if not _is_story(layout.block_at[other.first])
             )

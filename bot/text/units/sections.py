@@ -9,7 +9,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.no_work import is_rules_title, is_schedule_title
 from bot.text.plan.numbering import TASK_ID
 from bot.text.plan.steps import announces_steps
-from bot.text.units.layout import Block, PlanLayout
+from bot.text.units.layout import Block, PlanLayout, keep_outermost
 from bot.text.units.names import SectionKind, strip_section_name
 
 MAX_UNGROUPED_TASKS = 15
@@ -22,6 +22,9 @@ _ASIDE_TITLE = compile_lazily(
     re.IGNORECASE,
 )
 """Matches a title whose phases are those of the product or of its release."""
+_TITLE_ABOUT_PHASE = compile_lazily(
+    r"\w+ [0-9.]*[0-9] (?:dependencies|overview|summary|notes|status|risks)", re.IGNORECASE
+)
 _ASIDE_TOPICS = (HeadingTopic.CRITERIA, HeadingTopic.EXCLUDED, HeadingTopic.REMARKS)
 _FILE_NAME = compile_lazily(r"\w\.[a-z]{1,5}\b")
 _SMALL_KINDS = (SectionKind.TASK, SectionKind.STORY)
@@ -34,18 +37,40 @@ def find_work_sections(layout: PlanLayout) -> list[Block]:
         for section in layout.sections
         if section.kind not in (None, SectionKind.NUMBER) and _may_be_work(section, layout)
     ]
-    outermost = _choose_series(_keep_outermost(named))
+    outermost = _choose_series(keep_outermost(named))
     tasks = [task for section in outermost for task in _divide_into_tasks(section, named)]
+    # A list of the phases only announces the sections that have their tasks.
+    divided = [section for section in outermost if section not in tasks]
+    tasks = [
+        task
+        for task in tasks
+        if task.has_boxes or not any(is_same_phase(task, other) for other in divided)
+    ]
     if len(tasks) > 1 or any(task.has_boxes for task in tasks):
         return tasks if len(tasks) <= MAX_UNGROUPED_TASKS or len(outermost) == 1 else outermost
     numbered = [section for section in layout.sections if _is_numbered_work(section, layout)]
-    numbered = _choose_series(_keep_outermost(numbered))
+    numbered = _choose_series(keep_outermost(numbered))
     # A section for each file describes one change, whose parts do not work alone.
     file_count = sum(bool(_FILE_NAME.search(section.words)) for section in numbered)
     boxes = [block for block in layout.blocks if block.is_task and block.place.has_box]
     inner_count = sum(not {*numbered}.isdisjoint(box.above) for box in boxes)
     has_the_work = 2 * inner_count > len(boxes) if inner_count else 2 * file_count < len(numbered)
     return numbered if len(numbered) > 1 and has_the_work else []
+
+
+def is_same_phase(section: Block, other: Block) -> bool:
+    """Return whether two sections in different places have one number, and titles that do not disagree."""
+    if (
+        section.kind is not SectionKind.PHASE
+        or section.name != other.name
+        or section.heading is other.heading
+    ):
+        return False
+    titles = (
+        strip_section_name(phase.words).partition("(")[0].lower() for phase in (section, other)
+    )
+    shorter, longer = sorted(({*re.findall(r"\w+", title)} for title in titles), key=len)
+    return 2 * len(shorter & longer) >= len(shorter)
 
 
 def has_numbered_boxes(section: Block) -> bool:
@@ -58,6 +83,8 @@ def has_numbered_boxes(section: Block) -> bool:
 def _may_be_work(section: Block, layout: PlanLayout) -> bool:
     """Return whether a section such as "Phase 2" may be work, to judge by what it contains and stands under."""
     parent = section.heading
+    if _TITLE_ABOUT_PHASE.fullmatch(section.words) and not section.has_boxes:
+        return False
     if section.has_boxes or parent is None or parent is layout.title:
         return True
     if parent.kind not in (None, SectionKind.NUMBER):
@@ -88,11 +115,6 @@ def _announces_work(heading: Block) -> bool:
     return bool(is_work) and not _ASIDE_TITLE.search(words)
 
 
-def _keep_outermost(sections: Sequence[Block]) -> list[Block]:
-    all_sections = set(sections)
-    return [section for section in sections if all_sections.isdisjoint(section.above)]
-
-
 def _choose_series(sections: Sequence[Block]) -> list[Block]:
     """Keep one kind of sections, since a plan with both stories and phases tells its work twice."""
     by_kind = defaultdict[SectionKind | None, list[Block]](list)
@@ -111,7 +133,7 @@ def _choose_series(sections: Sequence[Block]) -> list[Block]:
 
 def _divide_into_tasks(section: Block, named: Sequence[Block]) -> list[Block]:
     """Return the tasks or stories of a phase, or the section itself if it has none or has other work too."""
-    tasks = _keep_outermost(
+    tasks = keep_outermost(
         [inner for inner in named if inner.kind in _SMALL_KINDS and section in inner.above]
     )
     if section.kind in _SMALL_KINDS or not tasks:

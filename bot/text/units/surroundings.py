@@ -6,13 +6,26 @@ from collections.abc import Sequence
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.no_work import is_rules_title, is_schedule_title
-from bot.text.plan.steps import has_manual_mark, is_manual_task, is_postponed
+from bot.text.plan.steps import has_manual_mark, is_finished, is_manual_task, is_postponed
+from bot.text.units.features import is_chapter_title
 from bot.text.units.layout import Block, PlanLayout
-from bot.text.units.unit import Unit
-from bot.text.units.wording import is_about_checks, is_only_check, is_only_preparation
+from bot.text.units.names import read_section_name
+from bot.text.units.unit import Unit, UnitKind
+from bot.text.units.wording import (
+    asks_for_change,
+    changes_files,
+    do_tasks_only_look,
+    is_about_checks,
+    is_closing_check,
+    is_only_check,
+    is_only_preparation,
+    is_opening_study,
+)
 
 MAX_CONTEXT_CHARS = 25_000
 """The most text that is copied into every issue of a plan, in code points."""
+MAX_LINES_OF_ATTACHED_CHANGE = 15
+"""The most filled lines of a section that changes files, and still goes with another unit."""
 _CONTEXT_TITLE = compile_lazily(
     r"\b(?:goals?|objecti\w+|scope|p[ée]rim[èe]tre|notes?|context\w*|design|architecture|techni\w+|d[ée]tails"
     r"|d[ée]cisions|requirements|exigences|assumptions|edge cases|files|fichiers|ris(?:k|que)s?)\b"
@@ -26,14 +39,24 @@ def join_checks_with_work(units: Sequence[Unit], layout: PlanLayout) -> list[Uni
     candidates = [unit for unit in units if is_for_agents(unit, layout)]
     checks = set[Unit]()
     preparations = set[Unit]()
-    for unit in candidates:
+    is_at_end = True
+    for unit in reversed(candidates):
         title = layout.details.read_title(unit.head).words if unit.head else ""
         blocks = layout.list_blocks_at(unit.lines - unit.attached - {unit.first})
         details = [block.words for block in blocks]
-        if is_only_preparation(title, details, [block.words for block in blocks if block.is_task]):
+        tasks = [block.words for block in blocks if block.is_task]
+        # The lines of a flat checklist have no order, so their place says nothing.
+        is_ordered = unit.kind is not UnitKind.LINE or bool(read_section_name(title))
+        is_study = is_ordered and unit is units[0] and is_opening_study(title, details)
+        is_closing = is_ordered and is_at_end and is_closing_check(title, details)
+        is_large = layout.count_filled_lines(unit.lines) > MAX_LINES_OF_ATTACHED_CHANGE
+        only_looks = not is_large and do_tasks_only_look(title, tasks)
+        is_check = is_closing or only_looks or is_only_check(title, details)
+        if is_study or is_only_preparation(title, details, tasks):
             preparations.add(unit)
-        elif is_only_check(title, details):
+        elif is_check and not (is_large and changes_files(tasks)):
             checks.add(unit)
+        is_at_end &= unit in checks
     dependent = checks | preparations
     work = [unit for unit in candidates if unit not in dependent] or candidates[:1]
     dependent -= {*work}
@@ -62,6 +85,35 @@ def attach_closing_checks(units: Sequence[Unit], layout: PlanLayout) -> None:
         is_free = section.first > units[-1].first and taken.isdisjoint(section.lines)
         if is_free and is_about_checks(section.words) and not _is_context(section):
             hosts[-1].attach({*section.lines})
+
+
+def attach_small_changes(units: Sequence[Unit], layout: PlanLayout) -> None:
+    """Give a short section beside the units that begins like "Create the package" to its neighbour."""
+    hosts = [unit for unit in units if is_for_agents(unit, layout)]
+    taken = {number for unit in units for number in unit.lines | unit.summaries}
+    heads = layout.list_blocks_at(unit.first for unit in units)
+    parents = {head.heading for head in heads if head.place.is_heading}
+    for section in layout.sections if hosts else ():
+        is_free = section.heading in parents and taken.isdisjoint(section.lines)
+        if is_free and _is_small_change(section, layout):
+            before = [unit for unit in hosts if unit.first < section.first]
+            (before[-1] if before else hosts[0]).attach({*section.lines})
+
+
+def _is_small_change(section: Block, layout: PlanLayout) -> bool:
+    if (
+        not section.below
+        or section.has_boxes
+        or _is_context(section)
+        or is_chapter_title(section.words)
+    ):
+        return False
+    opening = section.below[0]
+    is_apart = (
+        is_postponed(opening.place) or is_manual_task(opening.place) or is_finished(section.place)
+    )
+    is_small = layout.count_filled_lines(section.lines) <= MAX_LINES_OF_ATTACHED_CHANGE
+    return is_small and asks_for_change(opening.words) and not is_apart
 
 
 def find_context(units: Sequence[Unit], layout: PlanLayout) -> set[int]:

@@ -2,11 +2,19 @@
 
 import pytest
 
+from bot.features.plan_files.plan_text import build_plan_text
 from bot.lab.sandbox import acts
+from bot.vocabulary import Visibility
 from bot.work.plan import list_entries_keeping_plan_open
 from bot.work.status import build_work_for_readers
 from tests.features.split.shapes_of_plans_harness import read_issues, read_needs
-from tests.features.split.split_harness import HERE, WAZAA, SplitHarness, start_with_split_proposal
+from tests.features.split.split_harness import (
+    HERE,
+    WAZAA,
+    SplitHarness,
+    build_test_policy,
+    start_with_split_proposal,
+)
 
 PLAN = """Amounts are whole cents.
 
@@ -49,7 +57,7 @@ def test_filed_units_are_all_the_work_and_a_second_split_proposes_only_a_new_lin
 def test_issue_names_the_closing_check_that_goes_with_it():
     world = start_with_split_proposal("## Task 1: Lend\nOne book.\n## Task 2: Verify\nLook at it.")
 
-    assert read_issues(world)[0].body.endswith("These lines go with it:\n\n- Task 2: Verify")
+    assert read_issues(world)[0].body.endswith("Also do all of these:\n\n- Task 2: Verify")
 
 
 @pytest.mark.long
@@ -94,3 +102,72 @@ def test_row_is_named_by_the_cell_before_its_files():
     )
 
     assert [*read_needs(world)] == ["P1 Lowest stock"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("plan", "title", "rows"),
+    [
+        (
+            "- [-] 1. Loans\n  - Add a table\n- [ ] 1.1 Routes",
+            "1. Loans",
+            ["Add a table", "1.1 Routes"],
+        ),
+        ("## Phase 1: Loans\nLend books.\n\nPlans:\n- [ ] TBD", "Phase 1: Loans", ["Lend books."]),
+        ("- [ ] Add a form with:\n  - a date", "Add a form", ["a date"]),
+        (
+            f"- [ ] Show the loans of a reader on one page; {'sort them, ' * 9}",
+            "Show the loans of a reader on one page",
+            [],
+        ),
+    ],
+)
+def test_title_and_summary_name_the_work(plan, title, rows):
+    (issue,) = read_issues(start_with_split_proposal(plan))
+
+    assert (issue.title, issue.body.splitlines()[2:]) == (title, [f"- {row}" for row in rows])
+
+
+@pytest.mark.parametrize("opening", ["<objective>\n", "# Plan\n**Goal:** ", "## Objectif\n\n"])
+def test_plan_without_a_telling_heading_is_named_after_its_goal(opening):
+    plan = build_plan_text("01-PLAN.md", f"{opening}Lend books\nat the desk. Be quick.\n\nMore.")
+
+    assert plan.title == "Lend books at the desk"
+
+
+@pytest.mark.long
+def test_task_with_other_work_stays_ticked_although_its_new_file_exists():
+    world = SplitHarness()
+    world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
+    world.rewrite("anna", HERE, "- [ ] Loans\n  - Create `a.py`\n  - Add a route to `b.py`")
+
+    assert "N1 creates `a.py`" in world.tell("/ecos split")
+
+
+def test_prose_of_a_private_plan_stays_out_of_a_public_issue():
+    world = SplitHarness(policy=build_test_policy(trust=[["gerivdb/WAZAA", "gerivdb/FLUENCE"]]))
+    world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))
+    world.rewrite("anna", HERE, "---\nrepo: FLUENCE\n---\n# Fees\nAdd fees. Our margin is half.")
+    world.tell("/ecos split")
+
+    assert "margin" not in read_issues(world)[0].body
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "ending",
+    [
+        "## Task 3\nDepends on: Task 1\n\nIn `b.py`",
+        "## Task 3 (in parallel)\nIn `b.py`",
+        "## Task 3\n- After Task 1 the cache is warm",
+        (
+            "## Task 3\n## Dependencies\n**Must be done sequentially:**\n"
+            "- Task 2 must complete before Task 3\n- Task 1 must complete before Task 2"
+        ),
+    ],
+)
+def test_unit_waits_for_the_one_before_unless_it_is_truly_free(ending):
+    world = start_with_split_proposal(f"## Task 1\nIn `a.py`\n## Task 2\nIn `b.py`\n{ending}")
+    first, second, third = read_issues(world)
+
+    assert (first.needs, second.needs, third.needs[-1]) == ((), ("N1",), "N2")

@@ -268,12 +268,16 @@ def render_first_names(names: Sequence[str]) -> Markdown:
     return Markdown(", ").join(shown)
 
 
-def join_rows_that_fit(rows: Sequence[str], truncation_note: str) -> str:
-    """Join as many ``rows`` as fit into an issue's body, and append ``truncation_note`` if any are left out."""
-    body = "\n".join(rows)
-    if len(body) <= MAX_PROPOSED_BODY_LENGTH:
-        return body
-    remaining_rows = list(rows)
-    while len(body := "\n".join((*remaining_rows, "", truncation_note))) > MAX_PROPOSED_BODY_LENGTH:
-        remaining_rows.pop()
+def join_rows_that_fit(
+    rows: Sequence[str], truncation_note: str, ending: Sequence[str] = ()
+) -> str:
+    """Join as much of ``rows`` and ``ending`` as fits into an issue's body, with ``truncation_note`` if not all.
+
+    The longer of the two is shortened first.
+    """
+    rows, ending = [*rows], [*ending]
+    body = "\n".join((*rows, *ending))
+    while len(body) > MAX_PROPOSED_BODY_LENGTH:
+        max(rows, ending, key=lambda part: sum(map(len, part))).pop()
+        body = "\n".join((*rows, *ending, "", truncation_note))
     return body

@@ -43,6 +43,7 @@ def order_shares(
         first, second = pair
         first.tasks = sorted((*first.tasks, *second.tasks))
         first.lines |= second.lines
+        first.joined += (second.unit, *second.joined)
         shares.remove(second)
 
 
@@ -62,6 +63,10 @@ def _apply_order_of_units(
         if share.unit.states_order or not _is_placed_by_its_lines(share, line_order):
             earlier = _collect_lines_before(share.unit, anchors)
             order.usual[share.group[0]] = order.usual[share.group[0]] | earlier
+        for other in share.unit.always_after:
+            order.usual[share.group[0]] = order.usual[share.group[0]] | other.lines.intersection(
+                anchors
+            )
     return order
 
 

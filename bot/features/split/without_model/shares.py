@@ -15,10 +15,16 @@ from bot.features.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
-from bot.text.units.wording import is_only_check, list_created_paths
+from bot.text.units.wording import (
+    asks_for_change,
+    find_named_files,
+    is_only_check,
+    list_created_paths,
+)
 from bot.vocabulary import IssueId, RepoId
 from bot.work.listing import build_plan_entry_listing
 
+_MAX_REMARKS_ON_NEW_FILE = 2
 FilesByRepo = Mapping[RepoId, Collection[str]]
 """The paths on the default branch of each repository whose files are known."""
 
@@ -48,6 +54,8 @@ class Share:
     """The open checkboxes and steps, without the unit's summaries. A unit in prose has none."""
     lines: set[int] = field(default_factory=set)
     is_whole_unit: bool = False
+    joined: list[Unit] = field(default_factory=list)
+    """The other units whose tasks it has, because neither could be finished first."""
 
     @property
     def group(self) -> tuple[int, ...]:
@@ -110,15 +118,39 @@ class ShareFinder:
         return bool(paths) and all(path in files[repo] for path in paths)
 
     def _creates_only_existing_files(self, share: Share, files: FilesByRepo) -> bool:
-        """Return whether a task's new files all exist. Of a phase or a whole plan, that would say too little."""
+        """Return whether a task's new files all exist, and it changes no others. A phase is never judged so."""
         is_task = share.unit.head is not None and share.unit.kind is not UnitKind.GROUP
-        return is_task and self._do_files_exist(share.lines, share.destination.repo, files)
+        lines = share.lines - share.unit.attached - share.unit.summaries
+        if not (is_task and self._do_files_exist(lines, share.destination.repo, files)):
+            return False
+        other_changes = (
+            block.first
+            for block in self._layout.list_blocks_at(lines)
+            if asks_for_change(block.words) and not list_created_paths(block.words)
+        )
+        created = self.list_created_paths(lines)
+        named = find_named_files(self._layout.join_lines(other_changes))
+        return all(any(path.endswith(name) for path in created) for name in named)
+
+    def _is_done_part_of_group(
+        self, task: int, unit: Unit, repo: RepoId, files: FilesByRepo
+    ) -> bool:
+        """Return whether ``task`` creates a file that exists. One that lists the file's contents may ask for more."""
+        block = self._layout.block_at.get(task)
+        has_details = block is not None and len(block.below) > _MAX_REMARKS_ON_NEW_FILE
+        return (
+            unit.kind is UnitKind.GROUP
+            and not has_details
+            and self._do_files_exist([task], repo, files)
+        )
 
     def _is_new_prose(self, unit: Unit) -> bool:
         """Return whether ``unit`` has no checkbox or step, and no issue may be its work already."""
         may_have_issue = self._is_tracked_by_people if unit.head else self._has_work
         names_item = unit.head is not None and bool(unit.head.mentions)
-        is_listed = not (unit.lines - unit.attached).isdisjoint(self.items_by_line)
+        blocks = self._layout.list_blocks_at(unit.lines)
+        done = {block.first for block in blocks if block.is_task and not block.is_open_task}
+        is_listed = not (unit.lines - unit.attached - done).isdisjoint(self.items_by_line)
         return unit.is_open and not (may_have_issue or names_item or is_listed)
 
     def _find_destination_of_prose(self, unit: Unit) -> Destination:
@@ -150,7 +182,7 @@ class ShareFinder:
                 repo=repo,
                 is_manual=is_manual,
                 is_postponed=self.plan_lines.is_postponed(start),
-                exists=unit.kind is UnitKind.GROUP and self._do_files_exist([task], repo, files),
+                exists=self._is_done_part_of_group(task, unit, repo, files),
                 apart=task if is_manual or task in possible_duplicates else 0,
                 after_step=last_step,
             )

@@ -15,8 +15,18 @@ MAX_TITLE_PREFIX_CHARS = 50
 _CODE_SPAN = compile_lazily(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
 _MENTION_SIGN = compile_lazily(r"(?<![^\s(])@(?=[A-Za-z0-9-]++(?!/))")
 _WORD = compile_lazily(r"\S*[^\s.,;]")
-_FULL_STOP = compile_lazily(r"(?<=[^\s.])\.\Z")
-"""Matches the full stop at the end of a sentence, but not the last dot of an ellipsis."""
+_LOOSE_END = compile_lazily(
+    r"(?<=[^\s.])(?:\.|(?: (?:with|including|containing|to|for|that|avec|contenant))?(?: the following)? ?[:：])\Z"
+)
+"""Matches a final full stop, or the words that announce a list, but not the last dot of an ellipsis."""
+_CLAUSE_ENDS = (
+    compile_lazily(r"(?<!\.\w)[.;:] | [—–-] | \(|[。；（]"),
+    compile_lazily(
+        r",? (?:so|with|using|via|including|that|which|while|following|by|for|avec|pour|afin) "
+    ),
+)
+"""The places at which a title may end, the best first."""
+_MIN_CLAUSE_CHARS = 30
 _MARKUP = compile_lazily(r"(?<![A-Za-z0-9])@\w|<[\w/!?]|`|\][(:]|://|\bwww\.")
 _ISSUE_REFERENCE = compile_lazily(r"#[0-9]|\bGH-[0-9]")
 _MARKUP_OR_REFERENCE = compile_lazily(f"{_MARKUP.pattern}|{_ISSUE_REFERENCE.pattern}")
@@ -63,10 +73,29 @@ def _shorten_title_to_fit(
 ) -> str:
     spans = _find_code_spans(line, source)
     titles = (
-        _FULL_STOP.sub("", _restore_code_spans(truncate_line(line.words, size), spans, markup))
+        _LOOSE_END.sub(
+            "", _restore_code_spans(_cut_at_clause(line.words, size, spans), spans, markup)
+        )
         for size in range(limit, 0, -1)
     )
     return next(title for title in titles if len(title) <= limit)
+
+
+def _cut_at_clause(words: str, limit: int, spans: list[_CodeSpan]) -> str:
+    """Cut ``words`` to ``limit`` code points: after a clause, or else after a word and with an ellipsis."""
+    if len(words) <= limit:
+        return words
+    prose = words
+    for span in spans:
+        prose = prose.replace(span.code, "x" * len(span.code))
+    for pattern in _CLAUSE_ENDS:
+        for end in reversed(
+            [match.start() for match in pattern.finditer(prose, _MIN_CLAUSE_CHARS, limit)]
+        ):
+            if prose.count("(", 0, end) <= prose.count(")", 0, end):
+                return words[:end].rstrip()
+    end = prose.rfind(" ", _MIN_CLAUSE_CHARS, limit)
+    return f"{words[:end].rstrip(',')}…" if end > 0 else truncate_line(words, limit)
 
 
 def _find_code_spans(line: SourceExcerpt, source: str) -> list[_CodeSpan]:

@@ -1,7 +1,7 @@
 """Turns the open units of a plan into proposed issues, without a model. Pure."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import cache
 
@@ -17,13 +17,17 @@ from bot.features.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.split.without_model.plan_lines import join_rows_that_fit, render_first_names
 from bot.features.split.without_model.share_order import order_shares, renumber_order
 from bot.features.split.without_model.shares import FilesByRepo, Share, ShareFinder
-from bot.features.split.without_model.titles import render_inert_line, render_title
+from bot.features.split.without_model.summary import render_attached_parts, render_summary
+from bot.features.split.without_model.titles import render_title
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
+from bot.state.visibility import may_show_code
 from bot.text.plan.details import SourceExcerpt
 from bot.text.templates import Markdown
 from bot.text.units.finder import find_units
-from bot.text.units.unit import UnitKind
+from bot.text.units.layout import Block
+from bot.text.units.unit import Unit, UnitKind
+from bot.text.units.wording import is_placeholder
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.graph import find_reachable
 
@@ -160,11 +164,10 @@ class UnitSplitter:
             is_ambiguous = titles[self._plan_lines.read_repo_and_title(start)] > 1
             title = self._plan_lines.build_title(start, is_ambiguous=is_ambiguous)
             rows = self._plan_lines.list_body_rows(start)
-            others = [task for task in share.tasks if self._finder.start_by_task[task] != start]
-            if others:
-                rows += ("", self._say.attached_lines(), "", *self._render_lines(others))
         else:
             title, rows = self._describe_unit(share)
+        attached = render_attached_parts(share, self._layout)
+        ending = ["", self._say.attached_lines(), "", *attached] if attached else []
         lines = self._whole.lines
         numbers = (
             number for number in share.lines | self._units.context if lines[number - 1].strip()
@@ -173,7 +176,7 @@ class UnitSplitter:
             key=key,
             repository=str(self._audience.render_repo_name(share.destination.repo)),
             title=title,
-            body=join_rows_that_fit(rows, self._say.rest_in_plan()),
+            body=join_rows_that_fit(rows, self._say.rest_in_plan(), ending),
             skills=(),
             needs=(),
             quote="",
@@ -189,13 +192,28 @@ class UnitSplitter:
         block = self._layout.block_at.get(tasks[0]) if len(tasks) == 1 else None
         if block is None or block.place.is_heading:
             return None
-        head = self._layout.block_at.get(unit.first)
-        is_section = unit.head is None or (head is not None and head.place.is_heading)
-        other_size = self._layout.count_filled_lines(unit.lines - unit.attached - {*block.lines})
-        says_more = unit.kind is UnitKind.TASK or (other_size > 1 and not block.place.has_box)
-        if is_section and share.is_whole_unit and (says_more or unit.head is None):
+        if share.is_whole_unit and self._has_more_than_line(unit, block):
             return None
         return self._finder.start_by_task[block.first]
+
+    def _has_more_than_line(self, unit: Unit, line: Block) -> bool:
+        """Return whether ``unit`` asks for more than its only open ``line`` does."""
+        head = self._layout.block_at.get(unit.first)
+        if unit.head is None or head is None or head is line:
+            return unit.head is None
+        own_lines = unit.lines - unit.attached - {unit.first}
+        tasks = [block for block in self._layout.list_blocks_at(own_lines) if block.is_task]
+        has_own_text = bool(
+            self._layout.list_blocks_at(own_lines.difference(*(task.lines for task in tasks)))
+        )
+        if not head.place.is_heading:
+            return has_own_text and not unit.head.ticked
+        is_begun = len(tasks) > 1
+        return (
+            unit.kind is UnitKind.TASK
+            or is_placeholder(line.words)
+            or (has_own_text and not is_begun)
+        )
 
     def _describe_unit(self, share: Share) -> tuple[str, list[str]]:
         """Return the title of a share that is named after its unit, and the rows of its body."""
@@ -209,39 +227,19 @@ class UnitSplitter:
                 self._layout.details.list_repository_hints(unit.head)
             )
             title = hint.title if hint else self._layout.details.read_title(unit.head)
+        others = (other.head.words for other in share.joined if other.head)
+        title = replace(title, words=" + ".join((title.words, *others)))
         if unit.head is None and share.is_whole_unit:
             opening = self._say.whole_body()
         else:
-            opening = self._say.unit_body(words=render_as_code(title.words))
-        lines = share.lines - unit.summaries - ({unit.first} if unit.head else set())
-        tasks = [task for task in share.tasks if task in lines and task in self._layout.block_at]
-        own_tasks = [task for task in tasks if task not in unit.attached]
-        rows = self._render_lines(own_tasks or sorted(lines - unit.attached))
-        if attached := self._render_attached_lines(lines & unit.attached):
-            rows += ("", self._say.attached_lines(), "", *attached)
+            opening = self._say.unit_body(
+                words=render_as_code(title.words), is_whole=share.is_whole_unit
+            )
+        may_quote = may_show_code(self._audience.state, self._plan.repo, share.destination.repo)
+        rows = render_summary(share, self._layout, may_quote_prose=may_quote)
+        tasks = self._layout.list_blocks_at({*share.tasks} - {unit.first})
         is_split_off = share.destination.exists or share.destination.after_step
-        if (
-            tasks and is_split_off and not share.is_whole_unit
-        ):  # Another issue has the unit's title.
-            title = replace(title, words=f"{title.words}: {self._layout.block_at[tasks[0]].words}…")
-        return render_title(title, None, source), [opening, "", *rows]
-
-    def _render_attached_lines(self, numbers: set[int]) -> list[str]:
-        """Render the headings and tasks among ``numbers``, also those of the front matter, as rows of a list."""
-        layout = self._layout
-        return [
-            f"- {render_inert_line(layout.details.read_title(entry), layout.source)}"
-            for entry in layout.entries
-            if layout.find_line_at(entry.start) in numbers
-        ]
-
-    def _render_lines(self, numbers: Sequence[int]) -> list[str]:
-        """Render the lines with these ``numbers`` as the rows of a list."""
-        rows = []
-        for block in self._layout.list_blocks_at(numbers):
-            place = block.place
-            end = place.cells[-1].line.end if place.cells else place.line.end
-            excerpt = SourceExcerpt(block.words, place.line.start, end)
-            if block.words and block is not self._layout.title:
-                rows.append(f"- {render_inert_line(excerpt, self._layout.source)}")
-        return rows
+        if tasks and is_split_off and not share.is_whole_unit:
+            # Another issue has the unit's title.
+            title = replace(title, words=f"{title.words}: {tasks[0].words}…")
+        return render_title(title, None, source), [opening, "", *rows] if rows else [opening]
