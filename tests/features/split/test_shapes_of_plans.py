@@ -245,7 +245,7 @@ def test_user_story_issue_keeps_angle_bracket_placeholders_and_cites_the_common_
     body = comment.parse_proposal(proposal).unticked_issues[0].body  # The plan waits for another.
 
     assert "T002 Add the route `/export/<id>` to it" in body
-    assert "only as context: `Phase 1: User Story 1 - Export`" in body
+    assert "all of the part `Phase 1: User Story 1 - Export`" in body
 
 
 def test_prerequisite_task_list_blocks_a_plan_but_its_own_spec_documents_do_not():

@@ -171,3 +171,11 @@ def test_unit_waits_for_the_one_before_unless_it_is_truly_free(ending):
     first, second, third = read_issues(world)
 
     assert (first.needs, second.needs, third.needs[-1]) == ((), ("N1",), "N2")
+
+
+@pytest.mark.long
+def test_filed_prose_with_a_checklist_of_checks_is_not_proposed_again():
+    world = start_with_split_proposal("## Task 1: Lend\nOne book.\n## Task 2: Verify\n- [ ] Look")
+    world.tell("/ecos approve")
+
+    assert "Nothing to propose" in world.tell("/ecos split")

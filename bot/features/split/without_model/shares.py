@@ -90,7 +90,7 @@ class ShareFinder:
             item in SPLIT_ISSUES.of(audience.state) for item in work
         )
         for unit in units.units:
-            if unit.first in filed and unit.lines.isdisjoint(self.items_by_line):
+            if unit.first in filed and (unit.lines - unit.attached).isdisjoint(self.items_by_line):
                 self.items_by_line[unit.first] = (filed[unit.first],)
 
     def list_shares(self, files: FilesByRepo, possible_duplicates: Collection[int]) -> list[Share]:

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from bot.features.split.without_model.shares import Share
 from bot.features.split.without_model.titles import render_inert_line
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.details import SourceExcerpt
 from bot.text.units.goal import find_goal
 from bot.text.units.layout import Block, PlanLayout, keep_outermost
@@ -13,6 +14,7 @@ from bot.text.units.wording import is_placeholder
 
 MAX_ROWS_WITH_NESTED = 10
 """The most tasks that are listed with those nested in them. Of more, only the outermost are."""
+_LABEL = compile_lazily(r"\w+(?: \w+)? ?[:：]")
 
 
 def render_summary(share: Share, layout: PlanLayout, *, may_quote_prose: bool) -> list[str]:
@@ -59,14 +61,12 @@ def _render_opening(blocks: Sequence[Block], layout: PlanLayout) -> list[str]:
     opening: list[Block] = []
     for block in blocks:
         place = block.place
-        is_text = not place.cells and (place.is_list_entry or not place.level)
+        is_text = not place.cells and not place.is_heading and not _LABEL.fullmatch(block.words)
         if opening and not (is_text and layout.lines[block.first - 2].strip()):
             break
         if is_text:
             opening.append(block)
-    outermost = keep_outermost(opening)
-    labels = [block for block in outermost if block.below and block.words.endswith(":")]
-    return _render_blocks([block for block in outermost if block not in labels], layout)
+    return _render_blocks(_shorten_list(opening), layout)
 
 
 def _shorten_list(blocks: Sequence[Block]) -> Sequence[Block]:

@@ -201,13 +201,18 @@ class UnitSplitter:
         head = self._layout.block_at.get(unit.first)
         if unit.head is None or head is None or head is line:
             return unit.head is None
+        if not head.place.is_heading:
+            details = (
+                block for block in head.below if block.above[-1] is head and not block.is_task
+            )
+            return not unit.head.ticked and any(
+                not block.words.startswith("[") for block in details
+            )
         own_lines = unit.lines - unit.attached - {unit.first}
         tasks = [block for block in self._layout.list_blocks_at(own_lines) if block.is_task]
         has_own_text = bool(
             self._layout.list_blocks_at(own_lines.difference(*(task.lines for task in tasks)))
         )
-        if not head.place.is_heading:
-            return has_own_text and not unit.head.ticked
         is_begun = len(tasks) > 1
         return (
             unit.kind is UnitKind.TASK
