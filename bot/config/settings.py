@@ -44,7 +44,7 @@ from bot.config.variables import (
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
 from bot.github.app_auth import UserAuth
-from bot.record.policy import Policy
+from bot.record.policy import AGENT_NAME_PATTERN, Policy
 
 _DEFAULT_PORT_BY_SCHEME = {"https": 443, "http": 80}
 _MISSPELLING_SIMILARITY = 0.8
@@ -168,7 +168,7 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
-        planning_profile=variables[PLANNER_VARIABLE].casefold(),
+        planning_profile=errors.try_parse(_parse_planning_profile, variables[PLANNER_VARIABLE]),
     )
     if complete:
         settings = replace(
@@ -262,6 +262,16 @@ def _parse_app_id(text: str) -> int:
             "with your own token, run `ecos init`"
         )
     return parse_whole_number("ECOS_APP_ID", text, 1, MAX_GITHUB_ID)
+
+
+def _parse_planning_profile(text: str) -> str:
+    """Return the name of the profile that plans, which proposals show on GitHub. Raises Misconfigured."""
+    name = text.casefold()
+    if name and not AGENT_NAME_PATTERN.fullmatch(name):
+        raise Misconfigured(
+            f"{PLANNER_VARIABLE}: expected the name of a profile, such as kilo, or none"
+        )
+    return name
 
 
 def _require_webhook_secrets(environment: Mapping[str, str]) -> tuple[str, ...]:

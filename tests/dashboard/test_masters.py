@@ -49,7 +49,8 @@ def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rol
 
     assert "1 of 4" in "".join(harness.list_roll_up_texts(PLAN))
     assert "1 of 4" in visitor.html("/")
-    assert "1 of 5" in Visitor(harness, "anna").html("/")
+    # She sees a sub-issue, so the two plain checkboxes are outside her total.
+    assert "0 of 3" in Visitor(harness, "anna").html("/")
     assert get_node_statuses(visitor) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
     assert [(edge["from"], edge["to"], edge["critical"]) for edge in page["graph"]["edges"]] == [
         (0, 1, True)

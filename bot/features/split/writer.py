@@ -20,7 +20,7 @@ from bot.features.split.left_out import render_as_code, render_left_out_sections
 from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
-from bot.features.split.repositories import list_given_repositories
+from bot.features.split.repositories import list_given_repositories, list_plan_repositories
 from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import CheckedIssue, VerifiedProposal, drop_issue, verify_proposal
@@ -263,7 +263,7 @@ class _ProposalRenderer:
     ) -> tuple[IssueId, ...]:
         """List the repositories and items that the proposal names."""
         repos = (*(checked.repo for checked in issues), *self._find_repos_of_cited_files(verified))
-        repos += tuple(list_given_repositories(self._brief.target, self._audience))
+        repos += tuple(self._list_meant_repos(issues))
         cites = {IssueId(repo, 0) for repo in repos}
         cites.update(similar, (problem.item for problem in verified.problems if problem.item))
         cites.update(item for checked in issues for item in checked.waits_for)
@@ -295,13 +295,21 @@ class _ProposalRenderer:
         elif keys:
             yield self._say.no_copy_for_readers(names=", ".join(keys))
 
+    def _list_meant_repos(self, issues: Sequence[CheckedIssue]) -> list[RepoId]:
+        """List the repositories that were chosen for the plan, or else the others that a plan of one issue names."""
+        plan = self._brief.target
+        given = list_given_repositories(plan, self._audience)
+        if given or len(issues) != 1:
+            return given
+        return list_plan_repositories(plan, self._coverage.whole.text, self._audience)[1:]
+
     def _warn_of_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
-        """Yield a remark that names the repositories which were chosen for the plan, but get no work."""
+        """Yield a remark that names the repositories which the plan is meant for, but get no work."""
         plan = self._brief.target
         audience = self._audience
         covered = {work.repo for work in audience.work.get_neighbours(plan).parts}
         covered.update(checked.repo for checked in issues)
-        repos = [repo for repo in list_given_repositories(plan, audience) if repo not in covered]
+        repos = [repo for repo in self._list_meant_repos(issues) if repo not in covered]
         if issues and repos:
             yield self._say.repos_without_issue(
                 names=Markdown(", ").join(map(audience.render_repo_name, repos))

@@ -183,3 +183,8 @@ def test_ticked_tasks_with_their_details_are_one_remark():
 def test_comparison_that_looks_like_a_quote_keeps_its_sign():
     marked = mark_block_quotes_in_place("- >= 75: green\n\n> Said")
     assert marked == "- > [untrusted quote] >= 75: green\n\n> [untrusted quote] Said"
+
+
+def test_one_issue_for_a_plan_of_two_repositories_names_the_one_that_gets_nothing():
+    plan = "## Context\n\nPlants dry out. Compute the date in WAZAA, and show it in FLUENCE.\n"
+    assert "Nothing is proposed for FLUENCE" in start_with_split_proposal(plan).proposal().body

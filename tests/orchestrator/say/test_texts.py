@@ -74,6 +74,8 @@ STRINGS = {
     "AttemptBegun.skills": "digests",
     "AttemptCharged.profile": "that of a registered agent",
     "AttemptGivenBack.profile": "that of a registered agent",
+    "ReadingBooked.profile": "that of a registered agent",
+    "DraftAsked.agent": "the name of a profile, which the operator chose",
     "BaseTried.profile": "that of a registered agent",
     "BaseTried.runner": "eight hex digits that a runner drew",
     "AttemptEnded.profile": "that of a registered agent",

@@ -52,7 +52,7 @@ def find_changed_passages(
     """Map each open issue whose passage has changed to the first line in which issue and plan now differ.
 
     The plan's entries do not count, since their ticks and states change without changing the work. Nor
-    does an addition to the text that all units share, which agents read in the plan.
+    does a change of the text that all units share, which agents read in the plan.
     """
     stored = PLAN_ENTRIES.of(audience.state).get(plan)
     entries = (*stored.entries, *stored.criteria) if stored else ()
@@ -74,6 +74,7 @@ def _list_differences(
     """Yield the new lines of the issue's passages that its ``body`` lacks, and the removed ones that it has."""
     body_lines = {line.strip() for line in body.splitlines()}
     known_lines = {"", *body_lines, *map(str.strip, issue.old_lines)}
+    removed = dict[int, str]()
     for passage in issue.passages:
         numbers = [issue.moves[number] for number in passage.numbers if number in issue.moves]
         for number in range(min(numbers, default=1), max(numbers, default=0) + 1):
@@ -83,7 +84,10 @@ def _list_differences(
         old_lines = issue.old_lines[passage.first - 1 : passage.last]
         for number, line in enumerate(map(str.strip, old_lines), start=passage.first):
             if line and number not in issue.moves and line in body_lines:
-                yield line
+                removed[number] = line
+    if removed:
+        old_context = find_units("\n".join(issue.old_lines)).context
+        yield from (line for number, line in removed.items() if number not in old_context)
 
 
 def _follow_issues(plan: IssueId, whole: WholePlan, audience: Audience) -> Iterator[_FollowedIssue]:
