@@ -151,3 +151,43 @@ def test_open_tasks_of_the_front_matter_are_the_units_and_share_the_body():
 def test_line_creates_a_file_only_if_the_file_is_its_object():
     assert list_created_paths("T001 Créer a/b.py et c.py") == ["a/b.py", "c.py"]
     assert list_created_paths("Create a form in a/b.py") == []
+
+
+@pytest.mark.parametrize(
+    ("work", "count"),
+    [
+        ("- [ ] `desk/loan.py`: the record\n- [ ] `desk/fine.py`: its fine\n- [ ] Wire them", 1),
+        ("1. Add `lend`\n2. Call it from `scan`\n3. Drop the old way", 1),
+        ("### Step 1: Lend\nAdd `lend`.\n### Step 2: Scan\nCall it from `scan`.", 1),
+        ("- [ ] Lend with `lend`\n- [ ] Fine with `fine`", 2),
+        ("1. Build a shop\n2. Build an app", 2),
+    ],
+)
+def test_edits_of_one_described_change_are_one_unit(work, count):
+    assert len(read_order(f"## Goal\nLoans.\n## Steps\n{work}\n## Impact\nSmall.")) == count
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "---\ntodos:\n- Review the limits\n- Lend\n- Consider a cache\n- Fine\n---\n",
+        f"{TWO_TASKS}## Task 3: Pull request and release\n- [ ] Create the tag",
+        f"{TWO_TASKS}## Post-release tasks\n### Watch\n- [ ] Read the reports",
+        "## Task 1: Lend\n## Task 2: Test on a phone\n## Task 3: Write the manual",
+        "## Steps\n1. Lend\n2. Fine\n3. Test on a phone",
+    ],
+)
+def test_thoughts_trials_and_handing_in_go_with_the_work(text):
+    assert len(read_order(text)) == 2
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"# Desk\n{PROSE * 2}## Epics\n- Epic 1: A\n  - a\n- Epic 2: B\n  - b\n- Epic 3: C\n  - c",
+        "# Backlog\n## Soon\n### Loans\nSlow.\n### Fines\nWrong.\n## Then\n### Cards\nUgly.",
+    ],
+    ids=["listed epics", "backlog"],
+)
+def test_collection_of_features_is_not_one_unit(text):
+    assert len(read_order(text)) == 3

@@ -7,17 +7,12 @@ from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.split.plan_header import lists_work
 from bot.text.headings import HeadingTopic, classify_heading
-from bot.text.plan.steps import announces_steps
 from bot.text.units.finder import find_units
 from bot.text.units.layout import PlanLayout
 from bot.text.units.wording import asks_for_change
 
 _TAG = re.compile(r"<[^<>]*>")
-_GOAL_HEADING = re.compile(
-    r"\b(?:goal|objecti(?:ve|f)|but|requirement|exigence|besoin|solution|proposal|proposition)s?\b"
-    r"|\b(?:design|conception|approach|proposed)\b|目[标標的]|需求|方案|[设設][计計]|要件|実装",
-    re.IGNORECASE,
-)
+_NOTE_TOPICS = (HeadingTopic.REMARKS, HeadingTopic.DIARY)
 
 
 def require_work(file: PlanFile, *, has_planner: bool) -> int:
@@ -57,12 +52,20 @@ def require_work(file: PlanFile, *, has_planner: bool) -> int:
 
 
 def _asks_for_work(layout: PlanLayout) -> bool:
-    """Tell a plan from notes: it has tasks, criteria, a section with a goal or steps, or a line such as "Add …"."""
-    has_section = any(
-        classify_heading(section.words) is HeadingTopic.CRITERIA
-        or announces_steps(section.words)
-        or _GOAL_HEADING.search(section.words)
-        for section in layout.sections
+    """Tell a plan from notes: it has tasks, a line such as "Add …", or any section or list outside its notes."""
+    has_structure = any(
+        all(
+            classify_heading(outer.words) not in _NOTE_TOPICS
+            for outer in (*block.above, block)
+            if outer in layout.sections
+        )
+        for block in layout.blocks
+        if block.place.is_list_entry or block in layout.sections
     )
     lines = (_TAG.sub("", line).lstrip("#-+*0123456789. \t") for line in layout.lines)
-    return has_section or any(map(asks_for_change, lines)) or lists_work(layout.source)
+    return (
+        has_structure
+        or layout.has_tags_for_sections
+        or any(map(asks_for_change, lines))
+        or lists_work(layout.source)
+    )

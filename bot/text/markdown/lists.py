@@ -14,6 +14,7 @@ _LIST_MARKER = compile_lazily(
     r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z"
 )
 """Matches the list marker right before the words of a list entry, including its checkbox if it has one."""
+_NAME_AMID_WORDS = compile_lazily(r"(?<=\w __)[a-z_]+__|[a-z_]+__ [\w=]")
 _REST_OF_PATH = compile_lazily(r"__(?:[/(]|\.\w)")
 _HEADING_HASHES = compile_lazily(r"(#{1,6})[ \t]+\Z")
 
@@ -69,12 +70,14 @@ def render_line_as_plain_text(line: VisibleLine, source: str) -> str:
 
 
 def _is_name_in_underscores(piece: LinePiece, source: str) -> bool:
-    """Return whether ``piece`` is bold only by accident, as in ``garden/__init__.py`` or ``__tests__/``."""
+    """Return whether ``piece`` is bold only by accident, as in ``garden/__init__.py`` or "raise __version__"."""
     if not (source.endswith("__", 0, piece.start) and source.startswith("__", piece.end)):
         return False
     continues_path = source.endswith(("/__", ".__"), 0, piece.start)
     return " " not in piece.text and (
-        continues_path or bool(_REST_OF_PATH.match(source, piece.end))
+        continues_path
+        or bool(_NAME_AMID_WORDS.match(source, piece.start))
+        or bool(_REST_OF_PATH.match(source, piece.end))
     )
 
 

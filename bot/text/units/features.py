@@ -9,6 +9,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.no_work import is_rules_title, is_schedule_title
 from bot.text.units.layout import Block, PlanLayout
 from bot.text.units.names import SectionKind, strip_section_name
+from bot.text.units.sections import may_be_work
 from bot.text.units.wording import asks_for_change, find_named_files
 
 MIN_LINES_OF_FEATURES = 60
@@ -36,6 +37,10 @@ _FEATURE_NAME = compile_lazily(
     r"|improvement|am[ée]lioration|priorit[yé]|week|semaine|模[块組]|功能|機能) ?#?(?:[0-9]+|(?-i:[A-Z])\b)",
     re.IGNORECASE,
 )
+_COLLECTION_TITLE = compile_lazily(
+    r"\b(?:roadmap|backlog|to.?do|proposals|planned features|feuille de route|propositions)\W*$",
+    re.IGNORECASE,
+)
 _LABEL_OF_WORK = compile_lazily(
     r"\W*(?:goal|objecti(?:ve|f)|acceptance(?: criteria)?|crit[èe]res d.acceptation|tasks|t[âa]ches|effort"
     r"|priorit[yé]|fix|done when) ?(?::|$)",
@@ -54,7 +59,43 @@ def find_feature_sections(layout: PlanLayout) -> list[Block]:
         series = _choose_like_sections(siblings, layout)
         if sum(layout.count_filled_lines(section.lines) for section in series) >= least_size:
             return series
-    return []
+    return _find_listed_phases(layout) or _find_collected_features(layout)
+
+
+def _find_listed_phases(layout: PlanLayout) -> list[Block]:
+    """Find the first list that describes entries such as "Epic 2: Loans", in a long text without checkboxes."""
+    is_long = layout.count_filled_lines(layout.body) >= MIN_LINES_OF_FEATURES
+    if not is_long or any(block.has_boxes for block in layout.blocks):
+        return []
+    phases = [
+        block
+        for block in layout.blocks
+        if block.place.is_list_entry
+        and block.below
+        and block.kind is SectionKind.PHASE
+        and may_be_work(block, layout)
+        and not (block.heading and is_chapter_title(block.heading.words))
+    ]
+    series = [phase for phase in phases if phase.above == phases[0].above]
+    return series if len({phase.name for phase in series}) == len(series) > 2 else []
+
+
+def _find_collected_features(layout: PlanLayout) -> list[Block]:
+    """Find the innermost sections under a heading such as "Backlog", if they are most of the text."""
+    parents = {section.heading for section in layout.sections}
+    features = [
+        section
+        for section in layout.sections
+        if section.below
+        and section not in parents
+        and section.place.topic not in _CHAPTER_TOPICS
+        and not is_chapter_title(section.words)
+        and any(_COLLECTION_TITLE.search(outer.words) for outer in section.above)
+    ]
+    size = sum(layout.count_filled_lines(section.lines) for section in features)
+    is_most = 2 * size > layout.count_filled_lines(layout.body)
+    are_distinct = len({section.words for section in features}) == len(features)
+    return features if len(features) > 2 and is_most and are_distinct else []
 
 
 def is_chapter_title(title: str) -> bool:

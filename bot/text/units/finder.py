@@ -16,7 +16,7 @@ from bot.text.plan.steps import (
 )
 from bot.text.plan.table import has_status_owner_or_dependency_column, is_dependency_column
 from bot.text.units import surroundings
-from bot.text.units.features import find_feature_sections, is_chapter_title
+from bot.text.units.features import MIN_LINES_OF_FEATURES, find_feature_sections, is_chapter_title
 from bot.text.units.layout import Block, PlanLayout
 from bot.text.units.names import SectionKind, strip_section_name
 from bot.text.units.order import order_units
@@ -29,6 +29,7 @@ from bot.text.units.sections import (
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
 from bot.text.units.wording import (
     asks_for_change,
+    find_named_files,
     is_about_checks,
     is_about_paperwork,
     is_only_check,
@@ -40,6 +41,7 @@ MAX_LINES_AROUND_BOXES = 100
 """The same for checkboxes, and for a table that tracks its rows."""
 _STORY_TITLE = compile_lazily(r"\W*(?:user )?story(?: statement)?\W*(?::.*)?", re.IGNORECASE)
 _ROLLBACK_TITLE = compile_lazily(r"[\W\d]*(?:roll ?back|retour arrière|回[滚滾])", re.IGNORECASE)
+_LEADING_PATH = compile_lazily(r"[\w./@-]+(?:\.[a-z]{1,5}|/)(?:[ :]|$)")
 _UNUSUAL_BOX = compile_lazily(r"^\[.\]\\?\*? ")
 
 
@@ -152,6 +154,10 @@ class _UnitFinder:
 
     def _is_single_change(self, sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
         """Return whether the text describes one change, of which its lists give only steps or details."""
+        if self._are_small_edits(
+            sections or self._layout.list_blocks_at(unit.first for unit in listed)
+        ):
+            return True
         if sections:
             return len(listed) <= MAX_UNGROUPED_TASKS and all(
                 section.kind is SectionKind.NUMBER and has_numbered_boxes(section)
@@ -170,6 +176,26 @@ class _UnitFinder:
         limit = MAX_LINES_AROUND_BOXES if is_tracked else MAX_LINES_AROUND_STEPS
         is_mostly_prose = other_size > max(limit, 2 * listed_size)
         return not listed or (is_mostly_prose and not self._is_table_with_dependencies(listed))
+
+    def _are_small_edits(self, steps: Sequence[Block]) -> bool:
+        """Return whether ``steps`` are short and mostly name code, while other sections tell their purpose."""
+        layout = self._layout
+        lines = {number for step in steps for number in step.lines}
+        chapters = [section for section in layout.sections if lines.isdisjoint(section.lines)]
+        if len(chapters) < 2 or layout.count_filled_lines(lines) >= MIN_LINES_OF_FEATURES:
+            return False
+        return 2 * sum(map(self._is_edit, steps)) >= len(steps) > 1
+
+    def _is_edit(self, step: Block) -> bool:
+        """Return whether ``step`` is told in terms of code. Checkboxes and chapters need clearer signs."""
+        if step.place.cells or step.kind not in (None, SectionKind.NUMBER, SectionKind.STEP):
+            return False
+        if step.has_boxes:
+            return bool(_LEADING_PATH.match(step.words))
+        text = self._layout.join_lines(step.lines)
+        if step.place.is_heading and step.kind is not SectionKind.STEP:
+            return bool(find_named_files(text))
+        return "`" in text
 
     def _do_phases_only_group(self, sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
         """Return whether the phases hold a few checkboxes like "3. Loans", each with steps of its own."""
@@ -249,6 +275,7 @@ class _UnitFinder:
         for section in sections:
             is_group = section.kind in (SectionKind.PHASE, SectionKind.NUMBER, None)
             unit = self._make_unit(UnitKind.GROUP if is_group else UnitKind.TASK, section)
+            unit.lines = {*self._layout.list_lines_of_section(section)}
             same = next(
                 (other for other in units if is_same_phase(section, block_at[other.first])), None
             )

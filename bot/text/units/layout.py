@@ -116,6 +116,16 @@ class PlanLayout:
         """List the blocks that begin at any of ``lines``, in the order of the text."""
         return [self.block_at[number] for number in sorted(lines) if number in self.block_at]
 
+    def list_lines_of_section(self, section: Block) -> range:
+        """List the lines of ``section``. One that is nested in a list of phases ends at the next phase."""
+        if self.lines[section.first - 1].startswith(" "):
+            for block in section.below:
+                if block.kind is SectionKind.PHASE and not self.lines[block.first - 1].startswith(
+                    " "
+                ):
+                    return range(section.first, block.first)
+        return section.lines
+
     def join_lines(self, lines: Iterable[int]) -> str:
         return "\n".join(self.lines[number - 1] for number in sorted(lines))
 

@@ -55,9 +55,7 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
     beside: list[Unit] = []
     for unit in units:
         block = layout.block_at[unit.first]
-        if not (
-            beside and (is_any_order or _runs_beside(block, layout.block_at[beside[-1].first]))
-        ):
+        if not (beside and (is_any_order or runs_beside(block, layout.block_at[beside[-1].first]))):
             earlier += beside
             beside = []
         unit.states_order = unit in stated
@@ -74,7 +72,7 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
             beside.append(unit)
 
 
-def _runs_beside(block: Block, previous: Block) -> bool:
+def runs_beside(block: Block, previous: Block) -> bool:
     """Return whether ``block``, or a heading that it shares with ``previous``, is marked as parallel."""
     if "[P]" in block.place.line.text:
         return "[P]" in previous.place.line.text

@@ -35,7 +35,7 @@ def find_work_sections(layout: PlanLayout) -> list[Block]:
     named = [
         section
         for section in layout.sections
-        if section.kind not in (None, SectionKind.NUMBER) and _may_be_work(section, layout)
+        if section.kind not in (None, SectionKind.NUMBER) and may_be_work(section, layout)
     ]
     outermost = _choose_series(keep_outermost(named))
     tasks = [task for section in outermost for task in _divide_into_tasks(section, named)]
@@ -80,7 +80,7 @@ def has_numbered_boxes(section: Block) -> bool:
     return prefix is not None and any(re.match(rf"{re.escape(prefix)}[0-9]", box) for box in boxes)
 
 
-def _may_be_work(section: Block, layout: PlanLayout) -> bool:
+def may_be_work(section: Block, layout: PlanLayout) -> bool:
     """Return whether a section such as "Phase 2" may be work, to judge by what it contains and stands under."""
     parent = section.heading
     if _TITLE_ABOUT_PHASE.fullmatch(section.words) and not section.has_boxes:
@@ -88,7 +88,7 @@ def _may_be_work(section: Block, layout: PlanLayout) -> bool:
     if section.has_boxes or parent is None or parent is layout.title:
         return True
     if parent.kind not in (None, SectionKind.NUMBER):
-        return _may_be_work(parent, layout)
+        return may_be_work(parent, layout)
     if is_schedule_title(parent.words) or is_rules_title(parent.words):
         return any(block.is_task for block in (section, *section.below))
     if section.kind is SectionKind.TASK:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from enum import Enum, auto
 
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
@@ -16,9 +17,11 @@ from bot.text.units.wording import (
     changes_files,
     do_tasks_only_look,
     is_about_checks,
+    is_about_handing_in,
     is_closing_check,
     is_only_check,
     is_only_preparation,
+    is_only_thought,
     is_opening_study,
 )
 
@@ -34,38 +37,69 @@ _CONTEXT_TITLE = compile_lazily(
 )
 
 
+class _Role(Enum):
+    """What a unit does for the plan."""
+
+    WORK = auto()
+    CHECK = auto()
+    PREPARATION = auto()
+
+
 def join_checks_with_work(units: Sequence[Unit], layout: PlanLayout) -> list[Unit]:
     """Return ``units`` with each check in the work before it, and each preparation in the work after it."""
     candidates = [unit for unit in units if is_for_agents(unit, layout)]
-    checks = set[Unit]()
-    preparations = set[Unit]()
-    is_at_end = True
+    roles = dict[Unit, _Role]()
+    later_work_count = 0
     for unit in reversed(candidates):
-        title = layout.details.read_title(unit.head).words if unit.head else ""
-        blocks = layout.list_blocks_at(unit.lines - unit.attached - {unit.first})
-        details = [block.words for block in blocks]
-        tasks = [block.words for block in blocks if block.is_task]
-        # The lines of a flat checklist have no order, so their place says nothing.
-        is_ordered = unit.kind is not UnitKind.LINE or bool(read_section_name(title))
-        is_study = is_ordered and unit is units[0] and is_opening_study(title, details)
-        is_closing = is_ordered and is_at_end and is_closing_check(title, details)
-        is_large = layout.count_filled_lines(unit.lines) > MAX_LINES_OF_ATTACHED_CHANGE
-        only_looks = not is_large and do_tasks_only_look(title, tasks)
-        is_check = is_closing or only_looks or is_only_check(title, details)
-        if is_study or is_only_preparation(title, details, tasks):
-            preparations.add(unit)
-        elif is_check and not (is_large and changes_files(tasks)):
-            checks.add(unit)
-        is_at_end &= unit in checks
-    dependent = checks | preparations
+        roles[unit] = _classify_unit(unit, layout, later_work_count, is_first=unit is units[0])
+        later_work_count += roles[unit] is not _Role.CHECK
+    dependent = {unit for unit in candidates if roles[unit] is not _Role.WORK}
     work = [unit for unit in candidates if unit not in dependent] or candidates[:1]
     dependent -= {*work}
     for unit in dependent:
         before = [other for other in work if other.first < unit.first][-1:]
         after = [other for other in work if other.first > unit.first][:1]
-        hosts = before + after if unit in checks else after + before
+        hosts = before + after if roles[unit] is _Role.CHECK else after + before
         hosts[0].attach(unit.lines)
     return [unit for unit in units if unit not in dependent]
+
+
+def _classify_unit(
+    unit: Unit, layout: PlanLayout, later_work_count: int, *, is_first: bool
+) -> _Role:
+    """Tell the role of ``unit`` from its words and its place. In doubt it is no work of its own."""
+    title = layout.details.read_title(unit.head).words if unit.head else ""
+    blocks = layout.list_blocks_at(unit.lines - unit.attached - {unit.first})
+    details = [block.words for block in blocks]
+    tasks = [block.words for block in blocks if block.is_task]
+    # The lines of a flat checklist have no order, so their place says nothing.
+    is_numbered = read_section_name(title) or read_section_name(layout.lines[unit.first - 1])
+    is_ordered = unit.kind is not UnitKind.LINE or bool(is_numbered)
+    head = layout.block_at.get(unit.first)
+    outer_titles = (
+        [outer.words for outer in head.above if outer is not layout.title] if head else []
+    )
+    is_step = is_ordered and not (head and head.place.is_heading)
+    is_study = is_ordered and is_first and is_opening_study(title, details)
+    is_large = layout.count_filled_lines(unit.lines) > MAX_LINES_OF_ATTACHED_CHANGE
+    # One piece of work, such as the manual, may follow a short trial of the result.
+    is_at_end = later_work_count <= (0 if is_large or is_first else 1)
+    is_closing = is_ordered and is_at_end and is_closing_check(title, details)
+    only_looks = not is_large and do_tasks_only_look(title, tasks)
+    is_check = is_closing or only_looks or is_only_check(title, details)
+    if is_study or is_only_preparation(title, details, tasks):
+        return _Role.PREPARATION
+    if is_check and not (is_large and changes_files(tasks)):
+        return _Role.CHECK
+    if (
+        is_ordered
+        and not later_work_count
+        and any(map(is_about_handing_in, (title, *outer_titles)))
+    ):
+        return _Role.CHECK
+    if is_step and is_only_thought(title, details):
+        return _Role.PREPARATION
+    return _Role.WORK
 
 
 def is_for_agents(unit: Unit, layout: PlanLayout) -> bool:

@@ -44,8 +44,8 @@ _BEHAVIOUR = compile_lazily(
 """Matches words by which a check is one that the product makes."""
 _CLOSING_CHECK = compile_lazily(
     rf"(?:{_QUALIFIER}[ -]|build(?:,| and| &) )*(?:verify|v[ée]rifier|confirm|test(?:er)?|sanity|spot.check"
-    r"|v[ée]rification|validation check\w+|check (?:how|whether|if))\b"
-    r"|(?:run|perform|do|final|manual|validate)\b.*"
+    r"|v[ée]rification|validation check\w+|check (?:how|whether|if)|run|lancer|ex[ée]cuter)\b"
+    r"|(?:perform|do|final|manual|validate)\b.*"
     r"\b(?:checks?|tests?|testing|v[ée]rif\w+|validation|lint\w*|build|qa|review|commit|behaviou?r|manual\w*)\b"
     r"|.*\b(?:smoke|manual)[ -](?:test|check|qa|verif)|.*(?:验证|驗證|验收|検証|確認)(?:$|[与和與])",
     re.IGNORECASE,
@@ -60,6 +60,19 @@ _OPENING_STUDY = compile_lazily(
     r"(?:existing|current|code\b|\S+/\S+\.\w+(?:,|$| and))|(?:investigate|reproduce|locate) ",
     re.IGNORECASE,
 )
+_THOUGHT = compile_lazily(
+    r"(?:review|consider|(?:re-?)?evaluate|assess|decide|identify|understand|investigate|inspect|explore"
+    r"|verify|confirm|envisager|[ée]valuer|d[ée]cider|[ée]tudier) ",
+    re.IGNORECASE,
+)
+_HANDING_IN = compile_lazily(
+    r"(?:(?:create|open|submit|prepare|push|commit|review|final|and|an?|the)\W+)*"
+    r"(?:pull request|pr|code review|wrap.?up|hand.?off"
+    r"|(?:post|pre|after).(?:release|merge|deploy\w*|implementation))"
+    r"(?:\W+(?:and|release|review|merge|tasks|steps|checklist))*\W*(?:\(.*)?",
+    re.IGNORECASE,
+)
+_COMMIT = compile_lazily(r"(?:commit(?:t?er)?(?: (?:the )?changes)?|提交)\W*", re.IGNORECASE)
 _NAMED_FILE = compile_lazily(
     r"(?<![\w./@:-])(?:(?:[\w.@-]++/)+|(?<=`))[\w-][\w.-]*\.[a-z]{1,6}(?![\w(/])"
 )
@@ -73,7 +86,7 @@ _PAPERWORK = compile_lazily(
 )
 _CHECK_WORD = compile_lazily(
     r"\b(?:v[ée]rif\w+|validation|checks?|checklist|checkpoint|smoke|qa|test(?:s|ing)?|review|commit|run)\b"
-    r"|验[证收]|驗[證收]|测试|[检檢审審自]查|自[检檢审審]|検証|確認",
+    r"|验[证收]|驗[證收]|测试|測試|テスト|[检檢审審自]查|自[检檢审審]|検証|確認",
     re.IGNORECASE,
 )
 _CHECKING_STEP = compile_lazily(
@@ -82,7 +95,8 @@ _CHECKING_STEP = compile_lazily(
     re.IGNORECASE,
 )
 _AUTOMATED_TESTS = compile_lazily(
-    r"\b(?:unit|integration|e2e|property|automated) test|tests? (?:unitaires|d.int)|(?:单元|集成)测试",
+    r"\b(?:unit|integration|e2e|property|automated) test|tests? (?:unitaires|d.int)|(?:单元|集成)测试"
+    r"|(?:單元|整合)測試|(?:単体|ユニット|統合|結合)テスト",
     re.IGNORECASE,
 )
 _STUDY = compile_lazily(
@@ -149,6 +163,21 @@ def is_opening_study(title: str, details: Sequence[str]) -> bool:
     """Return whether the first piece of a plan only reads the code."""
     has_changes = any(map(asks_for_change, (title, *details)))
     return bool(_OPENING_STUDY.match(strip_section_name(title))) and not has_changes
+
+
+def is_only_thought(title: str, details: Sequence[str]) -> bool:
+    """Return whether a step such as "Consider a cache" may well end without a change."""
+    has_changes = any(map(asks_for_change, (title, *details))) or _BEHAVIOUR.search(title)
+    return bool(_THOUGHT.match(strip_section_name(title))) and not has_changes
+
+
+def is_about_handing_in(title: str) -> bool:
+    """Return whether a title such as "Pull request and release" is about what follows the work."""
+    return bool(_HANDING_IN.fullmatch(strip_section_name(title)))
+
+
+def is_commit(words: str) -> bool:
+    return bool(_COMMIT.fullmatch(strip_section_name(words)))
 
 
 def changes_files(lines: Sequence[str]) -> bool:

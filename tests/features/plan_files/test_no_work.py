@@ -38,6 +38,17 @@ async def test_plan_with_no_work_or_too_much_opens_no_master_issue(tmp_path, cap
         assert not bench.store.issues
 
 
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_plan_in_any_language_is_one_issue(tmp_path, capfd):
+    file = tmp_path / "plan.md"
+    file.write_text("# Multas\n\n**Tarefas:**\n1. Cobrar um euro por dia de atraso.\n", "utf-8")
+    async with open_shop(tmp_path, capfd) as bench:
+        code, said = await bench.split(str(file), "--repository", "api", "--yes")
+
+    assert (code, "ecos approve" in said) == (0, True), said
+
+
 def split_with_verdict(verdict, file="theme.css"):
     """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
     left_out = (

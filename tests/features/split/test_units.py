@@ -1,5 +1,7 @@
 """A split without a model files one issue for each unit, and the plan counts it as one piece."""
 
+import random
+
 import pytest
 
 from bot.features.plan_files.plan_text import build_plan_text
@@ -179,3 +181,60 @@ def test_filed_prose_with_a_checklist_of_checks_is_not_proposed_again():
     world.tell("/ecos approve")
 
     assert "Nothing to propose" in world.tell("/ecos split")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(8))
+def test_no_issue_of_the_outline_is_dropped(seed):
+    chance = random.Random(seed)
+    plan = ""
+    for number in range(1, 10):
+        if number % 3 == 1:
+            plan += f"## Phase {number // 3 + 1}: {'The desk and its loans: ' * 6}\n"
+        work = chance.choice(["Create `a.py`", "Lend", "FLUENCE: Show", "Sign (manual)"])
+        need = chance.choice([number - 1 or 2, chance.randint(1, 9)])
+        plan += f"- [ ] T0{number} {work} (depends on T0{need})\n"
+    world = SplitHarness()
+    world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
+    world.rewrite("anna", HERE, plan)
+
+    assert "Dropped by ecos" not in world.tell("/ecos split")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("ending", "needs"),
+    [("", [(), ("N1",)]), ("- [ ] Drop the old route (after T02)", [(), ("N1",), ("N2",)])],
+)
+def test_parts_of_a_unit_in_two_repositories_run_in_the_order_of_the_text(ending, needs):
+    world = start_with_split_proposal(
+        f"## Phase 1: Loans\n- [ ] Add a route\n- [ ] T02 FLUENCE: Call it\n{ending}"
+    )
+
+    assert [issue.needs for issue in read_issues(world)] == needs
+
+
+@pytest.mark.long
+def test_commit_of_finished_work_is_unticked():
+    world = start_with_split_proposal("- [x] Add login\n- [ ] Commit")
+
+    assert "N1 is not ticked: it only checks" in world.list_reply_texts(HERE)[-1]
+
+
+@pytest.mark.long
+def test_units_of_one_name_get_different_titles():
+    world = start_with_split_proposal("## Task 1: Lend\nBooks.\n## Task 1: Lend\nFilms.")
+
+    assert [*read_needs(world)] == ["Task 1: Lend", "Task 1: Lend (2)"]
+
+
+@pytest.mark.long
+def test_summary_has_whole_names_and_sentences_but_no_commit():
+    world = start_with_split_proposal(
+        "## Task 1\n- [ ] Raise __version__\n- [ ] Commit\n## Task 2\nLend books\nat the desk."
+    )
+
+    assert [issue.body.splitlines()[2:] for issue in read_issues(world)] == [
+        ["- Raise `__version__`"],
+        ["- Lend books at the desk."],
+    ]

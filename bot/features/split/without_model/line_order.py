@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.text.order.implied_order import TaskOrder
 from bot.vocabulary import IssueId
+from bot.work.graph import find_reachable
 
 LineGroup = tuple[int, ...]
 """The offsets of the plan lines that make up one issue. A line that has an open issue already is a group of its own."""
@@ -14,11 +15,15 @@ class LineOrder:
     """The dependency graph among groups of plan lines, each of which stands for one issue.
 
     ``groups`` are the issues to propose. ``items`` has the open issues that lines have already, by the lines'
-    offsets.
+    offsets. Nothing waits for the groups that are ``likely_done``.
     """
 
     def __init__(
-        self, groups: Sequence[LineGroup], order: TaskOrder, items: Mapping[int, Sequence[IssueId]]
+        self,
+        groups: Sequence[LineGroup],
+        order: TaskOrder,
+        items: Mapping[int, Sequence[IssueId]],
+        likely_done: Collection[LineGroup] = (),
     ) -> None:
         self._groups = groups
         self._items = items
@@ -27,7 +32,7 @@ class LineOrder:
         all_groups = sorted({*filed_groups, *groups})
         # A model may give one line to several issues, and an issue no line.
         self._groups_by_line = defaultdict[int, set[LineGroup]](set)
-        for group in all_groups:
+        for group in {*all_groups}.difference(likely_done):
             for start in group:
                 self._groups_by_line[start].add(group)
         self._predecessors = {
@@ -42,6 +47,20 @@ class LineOrder:
                 ):
                     self._predecessors[group].add(earlier)
                     reached |= needed_by_earlier
+
+    def break_cycles(self) -> list[tuple[LineGroup, LineGroup]]:
+        """Free each new group from the later ones that wait for it, and return these pairs."""
+
+        def list_new_before(group: LineGroup) -> list[LineGroup]:
+            return [other for other in self.list_groups_before(group) if other in self._groups]
+
+        pairs = []
+        for group in self._groups:
+            for other in list_new_before(group):
+                if other > group and group in find_reachable(other, list_new_before):
+                    self._predecessors[group].remove(other)
+                    pairs.append((group, other))
+        return pairs
 
     def list_groups_waiting_for(self, groups: Collection[LineGroup]) -> list[LineGroup]:
         """List the other groups that wait for any of ``groups``, at any depth."""

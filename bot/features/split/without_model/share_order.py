@@ -36,6 +36,11 @@ def order_shares(
             [share.group for share in shares],
             _apply_order_of_units(shares, line_order, anchors),
             items,
+            likely_done=[
+                share.group
+                for share in shares
+                if share.destination.exists and not share.is_whole_unit
+            ],
         )
         pair = _find_entangled_pair(shares, order)
         if pair is None:
@@ -67,7 +72,15 @@ def _apply_order_of_units(
             order.usual[share.group[0]] = order.usual[share.group[0]] | other.lines.intersection(
                 anchors
             )
+    for first, second in combinations(shares, 2):
+        if first.unit is second.unit and _follows_in_other_repo(second, first):
+            order.usual[second.group[0]] = order.usual[second.group[0]] | {first.group[0]}
     return order
+
+
+def _follows_in_other_repo(share: Share, earlier: Share) -> bool:
+    is_free = share.is_parallel or earlier.destination.is_postponed or earlier.destination.apart
+    return share.destination.repo != earlier.destination.repo and not is_free
 
 
 def _is_placed_by_its_lines(share: Share, line_order: TaskOrder) -> bool:

@@ -6,6 +6,7 @@ Usually a unit is one share. But an issue has one repository, and is either for 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 
 from bot.features.split.facts import SPLIT_ISSUES
 from bot.features.split.lookups import list_lines_without_work
@@ -14,6 +15,7 @@ from bot.features.split.passages.whole_plan import WholePlan
 from bot.features.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed
+from bot.text.units.order import runs_beside
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
 from bot.text.units.wording import (
     asks_for_change,
@@ -41,7 +43,7 @@ class Destination:
     apart: int = 0
     """The line of a task that stands alone."""
     after_step: int = 0
-    """The line of the unit's last manual step before the tasks."""
+    """The line of the unit's last manual step before the tasks, or of the task elsewhere that they wait for."""
 
 
 @dataclass(eq=False)
@@ -54,6 +56,8 @@ class Share:
     """The open checkboxes and steps, without the unit's summaries. A unit in prose has none."""
     lines: set[int] = field(default_factory=set)
     is_whole_unit: bool = False
+    is_parallel: bool = False
+    """Whether the plan lets it run beside the unit's other shares."""
     joined: list[Unit] = field(default_factory=list)
     """The other units whose tasks it has, because neither could be finished first."""
 
@@ -178,23 +182,60 @@ class ShareFinder:
             ):
                 followers.append(task)
                 continue
+            last_step = max(last_step, self._find_awaited_turn(task, repo, tasks_by_destination))
+            exists = self._is_done_part_of_group(task, unit, repo, files)
             destination = Destination(
                 repo=repo,
                 is_manual=is_manual,
                 is_postponed=self.plan_lines.is_postponed(start),
-                exists=self._is_done_part_of_group(task, unit, repo, files),
+                exists=exists,
                 apart=task if is_manual or task in possible_duplicates else 0,
-                after_step=last_step,
+                after_step=0 if exists else last_step,
             )
             tasks_by_destination[destination].append(task)
             last_step = task if is_manual else last_step
         shares = [Share(unit, *pair) for pair in tasks_by_destination.items()]
+        for previous, share in pairwise(shares):
+            blocks = self._layout.list_blocks_at((previous.tasks[0], share.tasks[0]))
+            share.is_parallel = len(blocks) == 2 and runs_beside(blocks[1], blocks[0])
         if followers and not shares:
             shares = [Share(unit, self._find_destination_of_prose(unit))]
         for task in followers:
             host = _choose_host(shares, task)
             host.tasks = sorted((*host.tasks, task))
         yield from shares
+
+    def _find_awaited_turn(
+        self, task: int, repo: RepoId, earlier: Mapping[Destination, list[int]]
+    ) -> int:
+        """Find the last task of another repository that ``task`` waits for amid the work in ``repo``, or 0."""
+        awaited = self.plan_lines.order.stated.get(self.start_by_task[task], ())
+        first = min(
+            (tasks[0] for place, tasks in earlier.items() if place.repo == repo), default=task
+        )
+        others = (line for place, tasks in earlier.items() if place.repo != repo for line in tasks)
+        return max(
+            (line for line in others if line > first and self.start_by_task[line] in awaited),
+            default=0,
+        )
+
+    def is_leftover_check(self, share: Share) -> bool:
+        """Return whether ``share`` only checks or commits, while the work before it is done."""
+        tasks = self._layout.list_blocks_at(share.tasks)
+        if not tasks or share.destination.is_manual:
+            return False
+        before = [
+            block for block in self._layout.blocks if block.is_task and block.first < tasks[0].first
+        ]
+        return (
+            bool(before)
+            and not before[-1].is_open_task
+            and all(
+                is_only_check(task.words)
+                and not any(asks_for_change(inner.words) for inner in task.below)
+                for task in tasks
+            )
+        )
 
     def _is_parent(self, task: int) -> bool:
         block = self._layout.block_at.get(task)

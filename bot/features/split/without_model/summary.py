@@ -6,14 +6,16 @@ from dataclasses import replace
 from bot.features.split.without_model.shares import Share
 from bot.features.split.without_model.titles import render_inert_line
 from bot.text.lazy_pattern import compile_lazily
+from bot.text.plain import truncate_line
 from bot.text.plan.details import SourceExcerpt
 from bot.text.units.goal import find_goal
 from bot.text.units.layout import Block, PlanLayout, keep_outermost
 from bot.text.units.names import SectionKind
-from bot.text.units.wording import is_placeholder
+from bot.text.units.wording import is_commit, is_placeholder
 
 MAX_ROWS_WITH_NESTED = 10
 """The most tasks that are listed with those nested in them. Of more, only the outermost are."""
+_MAX_PARAGRAPH_CHARS = 400
 _LABEL = compile_lazily(r"\w+(?: \w+)? ?[:：]")
 
 
@@ -34,7 +36,8 @@ def render_summary(share: Share, layout: PlanLayout, *, may_quote_prose: bool) -
         details = [block for block in blocks if block.above[-1:] == [head] and not block.is_task]
         tasks = sorted((*details, *tasks), key=lambda block: block.first)
     steps = [block for block in blocks if block.kind is SectionKind.STEP]
-    return _render_blocks(_shorten_list(tasks or steps), layout) or _render_opening(blocks, layout)
+    changes = [block for block in tasks or steps if not is_commit(block.words)]
+    return _render_blocks(_shorten_list(changes), layout) or _render_opening(blocks, layout)
 
 
 def render_attached_parts(share: Share, layout: PlanLayout) -> list[str]:
@@ -66,6 +69,16 @@ def _render_opening(blocks: Sequence[Block], layout: PlanLayout) -> list[str]:
             break
         if is_text:
             opening.append(block)
+    if opening and not any(
+        block.place.is_list_entry or _LABEL.match(block.words) for block in opening
+    ):
+        words = " ".join(block.words for block in opening)
+        start, end = opening[0].place.line.start, opening[-1].place.line.end
+        return [
+            _render_row(
+                SourceExcerpt(truncate_line(words, _MAX_PARAGRAPH_CHARS), start, end), layout
+            )
+        ]
     return _render_blocks(_shorten_list(opening), layout)
 
 

@@ -63,6 +63,16 @@ def render_title(
     )
 
 
+def append_number(title: str, number: int) -> str:
+    """Return a rendered ``title`` with ``number`` in brackets, shortened if it would be too long."""
+    ending = f" ({number})"
+    limit = MAX_PROPOSED_TITLE_LENGTH - len(ending)
+    if len(title) > limit:
+        line = SourceExcerpt(title.replace("`", ""), 0, len(title))
+        title = _shorten_title_to_fit(line, title, limit, _MARKUP_OR_REFERENCE)
+    return title + ending
+
+
 def render_inert_line(line: SourceExcerpt, source: str) -> str:
     """Render ``line`` for an issue's body so that it mentions nobody, links nothing and gives no command."""
     return _restore_code_spans(line.words, _find_code_spans(line, source), _MARKUP_IN_BODY)

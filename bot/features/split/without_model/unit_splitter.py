@@ -1,7 +1,7 @@
 """Turns the open units of a plan into proposed issues, without a model. Pure."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache
 
@@ -18,7 +18,7 @@ from bot.features.split.without_model.plan_lines import join_rows_that_fit, rend
 from bot.features.split.without_model.share_order import order_shares, renumber_order
 from bot.features.split.without_model.shares import FilesByRepo, Share, ShareFinder
 from bot.features.split.without_model.summary import render_attached_parts, render_summary
-from bot.features.split.without_model.titles import render_title
+from bot.features.split.without_model.titles import append_number, render_title
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
@@ -81,12 +81,13 @@ class UnitSplitter:
         }
         shares = self._finder.list_shares(files, similar)
         order = self._build_order(shares)
+        cycles = order.break_cycles()
         shares.sort(key=lambda share: share.destination.apart in similar)
         keys = {share.group: f"N{number}" for number, share in enumerate(shares, start=1)}
         titles = Counter(
             map(self._plan_lines.read_repo_and_title, self._finder.start_by_task.values())
         )
-        issues = tuple(
+        issues = _number_equal_titles(
             replace(
                 self._make_issue(keys[share.group], share, titles),
                 needs=self._list_needs(share, order, keys),
@@ -94,11 +95,19 @@ class UnitSplitter:
             for share in shares
         )
         held = [share.group for share in shares if self._is_held_back(share)]
+        held += (group for group, _ in cycles)
         waiting = order.list_groups_waiting_for(held)
-        existing = [share.group for share in shares if share.destination.exists]
+        needless = [
+            share.group
+            for share in shares
+            if share.destination.exists or self._finder.is_leftover_check(share)
+        ]
         remarks = [
             remark for share in shares for remark in self._explain(keys[share.group], share, files)
         ]
+        remarks += (
+            self._say.mutual_wait(key=keys[group], other=keys[other]) for group, other in cycles
+        )
         if waiting:
             remarks.append(
                 self._say.waits_for_unticked(names=", ".join(keys[group] for group in waiting))
@@ -106,7 +115,7 @@ class UnitSplitter:
         return UnitIssues(
             issues=issues,
             remarks=(*remarks, *self._plan_lines.list_remarks_on_plan()),
-            held=frozenset(keys[group] for group in (*held, *waiting, *existing)),
+            held=frozenset(keys[group] for group in (*held, *waiting, *needless)),
             possible_duplicates={
                 keys[share.group]: similar[share.destination.apart]
                 for share in shares
@@ -150,6 +159,8 @@ class UnitSplitter:
         yield from self._plan_lines.list_remarks_on_lines(key, self._list_starts(share))
         if share.destination.is_postponed:
             yield self._say.postponed_line(key=key)
+        if self._finder.is_leftover_check(share):
+            yield self._say.leftover_check(key=key)
         paths = self._finder.list_created_paths(share.lines)
         if existing := [path for path in paths if path in files.get(share.destination.repo, ())]:
             yield self._say.existing_files(
@@ -244,7 +255,20 @@ class UnitSplitter:
         rows = render_summary(share, self._layout, may_quote_prose=may_quote)
         tasks = self._layout.list_blocks_at({*share.tasks} - {unit.first})
         is_split_off = share.destination.exists or share.destination.after_step
+        rows = [opening, "", *rows] if rows else [opening]
         if tasks and is_split_off and not share.is_whole_unit:
             # Another issue has the unit's title.
-            title = replace(title, words=f"{title.words}: {tasks[0].words}…")
-        return render_title(title, None, source), [opening, "", *rows] if rows else [opening]
+            return render_title(SourceExcerpt(f"{tasks[0].words}…", 0, 0), title, source), rows
+        return render_title(title, None, source), rows
+
+
+def _number_equal_titles(issues: Iterable[ProposedIssue]) -> tuple[ProposedIssue, ...]:
+    """Add a number such as "(2)" to each title that an earlier issue of its repository has."""
+    counts = Counter[tuple[str, str]]()
+    numbered = []
+    for issue in issues:
+        name = issue.repository, issue.title.casefold()
+        counts[name] += 1
+        title = append_number(issue.title, counts[name]) if counts[name] > 1 else issue.title
+        numbered.append(replace(issue, title=title))
+    return tuple(numbered)
