@@ -86,3 +86,12 @@ def test_new_plan_row_is_not_matched_to_the_issue_of_a_deleted_row():
 
     assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["T4 Limiter tout"]
     assert "#21" in proposal.partition("no longer match")[2]
+
+
+def test_second_split_of_unchanged_phases_with_plain_entries_finds_nothing_outdated():
+    phases = "### Phase 1: Loans\n- Desk\n- Cards\n### Phase 2: Fines\n- Rates\n- Mail\n"
+    phases += "## Screens\n### Phase 3: Forms\n#### 3.1 Desk\n- [ ] Lend\n"
+    world = start_with_split_proposal(f"# Desk\n## Architecture\n{phases}{MARK_OF_FILE}")
+    assert "N2 is filed" in world.tell("/ecos approve")
+
+    assert "no longer match" not in world.tell("/ecos split")

@@ -10,6 +10,7 @@ from bot.features.drafts.proposal_check import find_placement_flaw, find_text_fl
 from bot.features.split.dependencies.section import render_intro_without_issues
 from bot.features.split.facts import SPLIT_ISSUES
 from bot.features.split.left_out import render_as_code
+from bot.features.split.lookups import find_filed_lines
 from bot.features.split.origin import SplitOrigin, find_origin_plan, parse_split_origin
 from bot.features.split.passages.filed import find_changed_passages
 from bot.features.split.passages.whole_plan import read_whole_plan
@@ -27,6 +28,7 @@ from bot.text.plan.line_hierarchy import (
     list_lines_except_front_matter_and_html,
 )
 from bot.text.plan.source_mark import parse_source_file_mark
+from bot.text.plan.steps import is_cancelled_or_struck_through, is_postponed
 from bot.text.relations import build_grammar_settings
 from bot.vocabulary import IssueId
 from bot.work.listing import build_plan_entry_listing
@@ -70,11 +72,18 @@ class _OutdatedIssueFinder:
         source = (audience.words(plan_entries.text) if plan_entries else None) or ""
         document = parse_markdown(source)
         entries = read_outline_entries(document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
-        self._details = TaskDetailsReader(
-            entries,
-            build_line_hierarchy(list_lines_except_front_matter_and_html(document), source),
-            source,
-        )
+        places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), source)
+        self._details = TaskDetailsReader(entries, places, source)
+        dropped = {
+            place.line.start
+            for place in places
+            if is_cancelled_or_struck_through(place) or is_postponed(place)
+        }
+        goals = {entry.start for entry in entries if entry.goal} - dropped
+        self._issues_with_goals = {
+            item for start, item in find_filed_lines(plan, audience).items() if start in goals
+        }
+        """The issues that were filed for plain entries which the plan still asks for."""
         # A cancelled row is no step any more, but its issue may still be paired with it by its title.
         work_entries = (
             entry for entry in entries if entry.step or entry.stands or entry.ticked is not None
@@ -127,7 +136,7 @@ class _OutdatedIssueFinder:
         """
         lines = self._lines_by_issue[item]
         if not lines:
-            return "gone", ""
+            return None if item in self._issues_with_goals else ("gone", "")
         if all(line.ticked or line.finished for line in lines):
             return "done", ""
         changed = [line for line in lines if hash_text(line.words) not in origin.lines]
