@@ -191,3 +191,23 @@ def test_thoughts_trials_and_handing_in_go_with_the_work(text):
 )
 def test_collection_of_features_is_not_one_unit(text):
     assert len(read_order(text)) == 3
+
+
+@pytest.mark.parametrize("ending", ["## Fines\nNone.\n```\n", ""], ids=["closed", "left open"])
+def test_quoted_page_with_code_of_its_own_stays_in_its_task(ending):
+    page = f"```markdown\n# Manual\n```sh\nlend\n```\n{ending}"
+    task = f"## Task 1\n- [ ] Write the page\n{page}- [ ] Add a link\n"
+    first, second = find_units(f"{task}## Task 2\n- [ ] Fine\n```\nfine\n```").units
+    assert (len(first.lines), second.head.words) == (task.count("\n"), "Task 2")
+
+
+def test_task_that_builds_a_checker_is_work():
+    checker = "- [ ] 2. Módulo de verificación\n  - Implementar el lector\n  - Test: carné vencido"
+    assert len(read_order(f"- [ ] 1. Préstamos\n{checker}")) == 2
+
+
+@pytest.mark.parametrize(("title", "count"), [("Architecture", 2), ("Server", 4)])
+def test_phases_that_describe_the_design_before_the_work_are_no_units(title, count):
+    layers = f"## {title}\n### Phase 1: Pages\nThin.\n### Phase 2: Storage\nPlain.\n"
+    work = "## Implementation plan\n### Phase 1: Lend\nBooks.\n### Phase 2: Fine\nDays."
+    assert len(read_order(layers + work)) == count

@@ -52,6 +52,7 @@ def find_units(text: str) -> PlanUnits:
         units = _convert_front_matter_tasks(tasks, layout)
     else:
         units = _UnitFinder(layout).choose_units()
+        surroundings.assign_introductions(units, layout)
     return PlanUnits(layout, units, surroundings.find_context(units, layout))
 
 

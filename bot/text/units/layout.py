@@ -24,6 +24,7 @@ from bot.text.plan.line_hierarchy import (
     list_lines_except_front_matter_and_html,
 )
 from bot.text.relations import build_grammar_settings
+from bot.text.units.fences import blank_quoted_pages
 from bot.text.units.names import SectionKind, SectionName, read_section_name
 
 _MAX_WORDS_CHARS = 400
@@ -142,7 +143,7 @@ class PlanLayout:
     def _parse_structure(self) -> MarkdownDocument:
         """Parse the text without its code, and if it is still too long for the parser, without its prose."""
         head = self.lines[: self.body_start - 1]
-        body = self.lines[self.body_start - 1 :]
+        body = blank_quoted_pages(self.lines[self.body_start - 1 :])
         for token in MarkdownIt("commonmark").disable("inline").parse("\n".join(body)):
             if token.type == "fence" and token.map:
                 body[slice(*token.map)] = [""] * len(range(*token.map))

@@ -11,6 +11,7 @@ from bot.text.plan.numbering import TASK_ID
 from bot.text.plan.steps import announces_steps
 from bot.text.units.layout import Block, PlanLayout, keep_outermost
 from bot.text.units.names import SectionKind, strip_section_name
+from bot.text.units.wording import asks_for_change
 
 MAX_UNGROUPED_TASKS = 15
 """The number of tasks beyond which the sections that contain them are the units."""
@@ -37,7 +38,7 @@ def find_work_sections(layout: PlanLayout) -> list[Block]:
         for section in layout.sections
         if section.kind not in (None, SectionKind.NUMBER) and may_be_work(section, layout)
     ]
-    outermost = _choose_series(keep_outermost(named))
+    outermost = _choose_series(_drop_descriptive_phases(keep_outermost(named)))
     tasks = [task for section in outermost for task in _divide_into_tasks(section, named)]
     # A list of the phases only announces the sections that have their tasks.
     divided = [section for section in outermost if section not in tasks]
@@ -113,6 +114,24 @@ def _announces_work(heading: Block) -> bool:
     words = strip_section_name(heading.words)
     is_work = announces_steps(words) or _WORK_TITLE_IN_OTHER_SCRIPTS.search(words)
     return bool(is_work) and not _ASIDE_TITLE.search(words)
+
+
+def _drop_descriptive_phases(sections: Sequence[Block]) -> Sequence[Block]:
+    """Drop the first phases if they stand under a title like "Architecture", and the work then counts anew."""
+    parent = sections[0].heading if sections else None
+    if parent is None or announces_steps(parent.words) is not False:
+        return sections
+    opening = [section for section in sections if parent in section.above]
+    rest = sections[len(opening) :]
+    if len(rest) < 2 or rest[0].name != opening[0].name or rest[0].heading is None:
+        return sections
+    only_describes = all(
+        section.kind is SectionKind.PHASE
+        and not any(block.is_task or asks_for_change(block.words) for block in section.below)
+        and not any(is_same_phase(section, other) for other in rest)
+        for section in opening
+    )
+    return rest if only_describes and _announces_work(rest[0].heading) else sections
 
 
 def _choose_series(sections: Sequence[Block]) -> list[Block]:

@@ -27,6 +27,8 @@ from bot.text.units.wording import (
 
 MAX_CONTEXT_CHARS = 25_000
 """The most text that is copied into every issue of a plan, in code points."""
+MAX_INTRODUCTION_CHARS = 5_000
+"""The same for the opening text of a section, which is copied into the issues of that section."""
 MAX_LINES_OF_ATTACHED_CHANGE = 15
 """The most filled lines of a section that changes files, and still goes with another unit."""
 _CONTEXT_TITLE = compile_lazily(
@@ -150,6 +152,23 @@ def _is_small_change(section: Block, layout: PlanLayout) -> bool:
     return is_small and asks_for_change(opening.words) and not is_apart
 
 
+def assign_introductions(units: Sequence[Unit], layout: PlanLayout) -> None:
+    """Give the heading and opening text of a section that has only some of ``units`` to those."""
+    taken = {number for unit in units for number in unit.lines | unit.summaries}
+    ends = taken | {
+        block.first for block in layout.blocks if block.place.is_heading or block.is_task
+    }
+    for section in layout.sections:
+        inner = [unit for unit in units if unit.first in section.lines]
+        if section.first in taken or len(inner) in (0, len(units)):
+            continue
+        end = next(number for number in section.lines[1:] if number in ends)
+        lines = range(section.first, end)
+        if len(layout.join_lines(lines)) <= MAX_INTRODUCTION_CHARS:
+            for unit in inner:
+                unit.introduction.update(lines)
+
+
 def find_context(units: Sequence[Unit], layout: PlanLayout) -> set[int]:
     """Find the lines that all units need: the text before the first, and later rules, criteria and notes.
 
@@ -167,7 +186,7 @@ def find_context(units: Sequence[Unit], layout: PlanLayout) -> set[int]:
             lines -= {*section.lines}
         elif _is_context(section) and not has_units:
             lines.update(section.lines)
-    lines -= {number for unit in units for number in unit.lines}
+    lines -= {number for unit in units for number in unit.lines | unit.introduction}
     size = 0
     for number in sorted(lines):
         size += len(layout.lines[number - 1]) + 1

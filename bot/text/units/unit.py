@@ -33,6 +33,8 @@ class Unit:
     """Those of ``lines`` that only check or prepare the unit's work."""
     summaries: set[int] = field(default_factory=set)
     """The lines elsewhere that sum up or check the plan's work, and are done when this unit is."""
+    introduction: set[int] = field(default_factory=set)
+    """The headings and opening text of the sections that have this unit, but not all units."""
     after: list["Unit"] | None = None
     """The units that it waits for, or None if its list or table gives the order."""
     always_after: list["Unit"] = field(default_factory=list)

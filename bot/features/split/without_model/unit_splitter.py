@@ -180,9 +180,10 @@ class UnitSplitter:
         attached = render_attached_parts(share, self._layout)
         ending = ["", self._say.attached_lines(), "", *attached] if attached else []
         lines = self._whole.lines
-        numbers = (
-            number for number in share.lines | self._units.context if lines[number - 1].strip()
+        context = self._units.context.union(
+            *(unit.introduction for unit in (share.unit, *share.joined))
         )
+        numbers = (number for number in share.lines | context if lines[number - 1].strip())
         return ProposedIssue(
             key=key,
             repository=str(self._audience.render_repo_name(share.destination.repo)),
