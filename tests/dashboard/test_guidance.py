@@ -115,7 +115,8 @@ def test_needs_you_list_on_a_plan_page_is_the_home_page_list_limited_to_the_plan
     home_page = strip_html_tags(visitor.html("/"))
     plan_page = strip_html_tags(visitor.html(PLAN))
 
-    assert "Needs you 2 Plan WAZAA#29" in home_page
+    assert "Needs you 2 " in home_page
+    assert "Plan WAZAA#29 The plan 1 pull request Review the plan" in home_page
     assert "Pull request WAZAA#30" in home_page
     assert "Pull request WAZAA#32" in home_page
     assert "Needs you 1 " in plan_page

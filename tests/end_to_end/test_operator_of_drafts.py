@@ -34,7 +34,7 @@ def body(life: LiveSandbox) -> str:
 async def run_cli_and_settle(life: LiveSandbox, replica: Running, *words: str) -> str:
     code, out, err = await ecos(life.environment, *words)
     assert code == 0, out + err
-    assert not err or words[0] in ("docs", "split")
+    assert not err or words[0] in ("docs", "split", "approve")  # These print progress or warnings.
     await wait_until_bot_idle(life, replica)
     return out
 

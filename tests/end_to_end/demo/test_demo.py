@@ -77,7 +77,7 @@ def test_demo_of_the_agents_story_shows_agents_and_people_completing_a_plan() ->
         "dex is refused: .* claimed by `(ada|ben)`",
         r"(?s)marie assigns herself to (\S+)\n.*marie closes \1",
         r"(?s)ben's work on (\S+)\n.*without merging.* takes \1",
-        r"(?s)Filed as (\S+)\.\n.* finishes \1",
+        r"(?s)Filed as (\S+)\.\s.* finishes \1",
         r"(?s)ben takes (shop/mail#3), and needs the page first.*merges.*ben takes \1",
         r"ada splits off .* Filed as shop/api#",
         r"(?s)ada asks at (\S+): @marie.*ben hears: Nothing.*marie answers\n *ada takes \1",
