@@ -13,13 +13,11 @@ pytestmark = pytest.mark.anyio
 
 
 @pytest.mark.parametrize(
-    ("plan", "exit_code"),
-    [pytest.param("Sell gift cards.", 1, marks=pytest.mark.long), ("- [ ] Sell gift cards", 0)],
-    ids=["prose fails", "checklist falls back"],
+    "plan",
+    [pytest.param("Sell gift cards.", marks=pytest.mark.long), "- [ ] Sell gift cards"],
+    ids=["sentence", "checklist"],
 )
-async def test_split_without_crewai_says_so_once_with_the_install_command(
-    tmp_path, capfd, plan, exit_code
-):
+async def test_split_without_crewai_says_so_once_with_the_install_command(tmp_path, capfd, plan):
     python = tmp_path / "python"
     python.write_text("#!/bin/sh\nexit 1\n")
     python.chmod(0o755)
@@ -35,7 +33,7 @@ async def test_split_without_crewai_says_so_once_with_the_install_command(
             await wait_until_bot_idle(life, replica)
 
     output = capfd.readouterr().out
-    assert code == exit_code
+    assert (code, "N1" in output) == (0, True)
     assert f"run `{python} -m pip install 'crewai" in output
     assert output.count("CrewAI is") == 1, output
     assert not any(advice in output for advice in ("ecos doctor", "ecos why"))
