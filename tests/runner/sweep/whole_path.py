@@ -19,6 +19,7 @@ from bot.record.draft import DraftPurpose
 from bot.runner.slots import AgentRunner
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.repairs import list_flaw_names
 from bot.vocabulary import PinStage
@@ -127,6 +128,9 @@ class WholePath:
         await self._let_time_pass()
         lab.comment(PLAN, "/ecos merge")
         await self._wait("merge", lambda: lab.is_closed(*ISSUES))
+        # The report comes once ecos has read where the last merge has landed.
+        plan = lab.issue(PLAN).at
+        await self._wait("report", lambda: MERGE_REQUESTS.of(self._state)[plan].is_reported)
         await self._let_time_pass()
         return self._describe_end()
 
