@@ -15,6 +15,7 @@ from bot.features.runs.arguments import (
     RunnerJob,
 )
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
+from bot.record.proof import EarlierTestsCheck, ModelReview
 from bot.runner.description import (
     Report,
     render_commit_subject,
@@ -50,6 +51,10 @@ class WorkEvidence:
     only_in_workspace: bool = False
     undone_edits: tuple[str, ...] = ()
     """The files of siblings that the agent changed."""
+    earlier_tests: EarlierTestsCheck | None = None
+    test_output: str = ""
+    """The end of what the commit's own tests wrote."""
+    review: ModelReview | None = None
 
 
 def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
@@ -131,10 +136,10 @@ def keep_report(
 
 
 def describe_delivery(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str, evidence: WorkEvidence
 ) -> PushedWork:
     """Return the branch, commit, summary and test commands of a push, which the bot stores for the review."""
-    report = _build_report(parts, job, workspace, WorkEvidence())
+    report = _build_report(parts, job, workspace, evidence)
     return PushedWork(
         branch=workspace.branch,
         commit=commit,

@@ -152,7 +152,7 @@ class WorkJudge:
         else:
             evidence = await self._gather_evidence(workspace, ignored, passed)
             await self._confirm_push(
-                workspace, commit, passed, broke_off=evidence.broke_off or is_idle
+                workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle
             )
             own_commit = commit or workspace.published_commit
             keep_report(self._parts, job, workspace, context, evidence, commit=own_commit)
@@ -202,7 +202,13 @@ class WorkJudge:
         )
 
     async def _confirm_push(
-        self, workspace: Workspace, commit: str, passed: PassedWork, *, broke_off: bool
+        self,
+        workspace: Workspace,
+        commit: str,
+        passed: PassedWork,
+        evidence: WorkEvidence,
+        *,
+        broke_off: bool,
     ) -> None:
         """Make sure that the work is still wanted, and tell the bot of it. ``commit`` is empty if GitHub has it.
 
@@ -210,7 +216,7 @@ class WorkJudge:
         """
         self._claim.begin_stage("push", "pushing")
         work = describe_delivery(
-            self._parts, self._job, workspace, commit or workspace.published_commit
+            self._parts, self._job, workspace, commit or workspace.published_commit, evidence
         )
         result = self._describe_pass(workspace, commit or workspace.head_commit, passed)
         await self._claim.ensure_still_valid(PlannedPush(work, result, broke_off))
@@ -250,6 +256,6 @@ class WorkJudge:
             pull_request=pull.number,
             broke_off=evidence.broke_off,
             delivered=describe_delivery(
-                self._parts, self._job, workspace, workspace.published_commit
+                self._parts, self._job, workspace, workspace.published_commit, evidence
             ),
         )

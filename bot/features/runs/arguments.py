@@ -16,6 +16,7 @@ from bot.features.runs.pin_arguments import (
     ProfileName,
 )
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import CommitProof
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
@@ -200,6 +201,7 @@ class EarlierPush(Struct, frozen=True, kw_only=True):
     commit: str
     summary: str = ""
     broke_off: bool = False
+    proof: CommitProof | None = None
 
 
 class RunnerJob(Struct, frozen=True, kw_only=True):
@@ -263,6 +265,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     is_redone: bool = False
     """Whether earlier work on the issue was taken out of a pull request, which may still describe that work."""
     earlier_push: EarlierPush | None = None
+    weakening_commits: tuple[str, ...] = ()
+    """The commits of ``pull_request`` whose earlier tests fail, and which no later commit has restored."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):

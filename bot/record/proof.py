@@ -1,0 +1,151 @@
+"""Defines what is known about one commit beyond its passing tests: the run of the earlier tests, and a review.
+
+A ``CommitProof`` has the words of agents and the names of files. So it is stored as a text that can be erased,
+and never in an entry of the log.
+"""
+
+from collections.abc import Callable
+from enum import StrEnum
+from typing import Any, TypeVar, cast
+
+from msgspec import Struct, structs
+
+from bot.frozen import dataclass, replace
+
+RecordT = TypeVar("RecordT")
+
+MAX_PROOF_ROWS = 50
+"""The number of tests, files, criteria or findings that a proof keeps."""
+MAX_PROOF_TEXT_CHARS = 600
+"""The number of characters that a proof keeps of each name or statement."""
+MAX_TEST_OUTPUT_CHARS = 2_000
+"""The number of characters that a proof keeps from the end of the tests' output."""
+
+
+class EarlierTestsOutcome(StrEnum):
+    """What the tests and test settings from before a commit say about its code."""
+
+    NOT_NEEDED = "not-needed"
+    """The commit changes no existing test, and nothing about how tests run."""
+    PASS = "pass"
+    FAIL = "fail"
+    TURNED_OFF = "turned-off"
+    """They were not run, since the profile says so."""
+    CANNOT_TELL = "cannot-tell"
+    """They were not run, since the files do not tell tests from code."""
+    COULD_NOT_RUN = "could-not-run"
+    """Their run gave no result, for example since the time was up."""
+
+
+@dataclass(frozen=True, slots=True)
+class SuiteCounts:
+    """The numbers of tests in one run."""
+
+    passed: int
+    skipped: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierTestsCheck:
+    """Says whether a commit has weakened the tests."""
+
+    outcome: EarlierTestsOutcome
+    failed_tests: tuple[str, ...] = ()
+    """The earlier tests that no longer pass as they were, if the toolchain names them."""
+    changed_files: tuple[str, ...] = ()
+    """The tests and test settings that the commit changes or removes."""
+    agent_reason: str = ""
+    """Why the agent changed them, in its own words."""
+    before: SuiteCounts | None = None
+    after: SuiteCounts | None = None
+    had_no_test: bool = False
+    """Whether the commit's own run is known to have had no test."""
+    adds_no_test: bool = False
+    """Whether the commit changes code and adds no test."""
+    restored_commits: tuple[str, ...] = ()
+    """Those of ``RunnerJob.weakening_commits`` whose earlier tests pass again on this commit."""
+
+
+class CriterionStatus(StrEnum):
+    """A reviewer's answer about one criterion."""
+
+    MET = "met"
+    NOT_MET = "not-met"
+    CANNOT_TELL = "cannot-tell"
+
+
+@dataclass(frozen=True, slots=True)
+class CriterionAnswer:
+    """What a reviewer says about one criterion."""
+
+    criterion: str
+    status: CriterionStatus
+    place: str = ""
+    """A place that ecos has verified, such as ``src/api.py:12``, or empty."""
+    reason: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewFinding:
+    """Something that should stop a merge, in a reviewer's opinion."""
+
+    text: str
+    place: str = ""
+    """A place that ecos has verified, or empty."""
+
+
+class ReviewFailure(StrEnum):
+    """Why a reviewer gave no review."""
+
+    FAILED = "failed"
+    """Its program did not start, or did not finish."""
+    BAD_ANSWER = "bad-answer"
+    LIMIT = "limit"
+    """Time or money was used up."""
+
+
+@dataclass(frozen=True, slots=True)
+class ModelReview:
+    """A model's opinion of one commit, or with ``failure`` the reason why there is none."""
+
+    profile: str
+    failure: ReviewFailure | None = None
+    criteria: tuple[CriterionAnswer, ...] = ()
+    findings: tuple[ReviewFinding, ...] = ()
+    objection: str = ""
+    """What the author answered to the findings."""
+    seconds: float = 0
+    dollars: float | None = None
+    """The cost of all rounds, if it is known."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommitProof:
+    """All that a runner found out about one commit."""
+
+    earlier_tests: EarlierTestsCheck | None = None
+    """``None`` if no test command ran."""
+    test_output: str = ""
+    """The end of what the commit's own tests wrote."""
+    review: ModelReview | None = None
+    """``None`` if the profile names no reviewer."""
+
+
+def clean_proof(proof: CommitProof, clean: Callable[[str], str] = str) -> CommitProof:
+    """Return ``proof`` within its limits. ``clean`` masks each text before it is cut."""
+    output = clean(proof.test_output)[-MAX_TEST_OUTPUT_CHARS:]
+    return replace(clean_record(replace(proof, test_output=""), clean), test_output=output)
+
+
+def clean_record(record: RecordT, clean: Callable[[str], str]) -> RecordT:
+    """Return ``record`` with ``clean`` applied to each text in it, and with texts and lists cut to their limits."""
+    cleaned: Any = record
+    if type(record) is str:
+        text = clean(record)
+        is_long = len(text) > MAX_PROOF_TEXT_CHARS
+        cleaned = text[: MAX_PROOF_TEXT_CHARS - 1] + "…" if is_long else text
+    elif isinstance(record, tuple):
+        cleaned = tuple(clean_record(row, clean) for row in record[:MAX_PROOF_ROWS])
+    elif isinstance(record, Struct):
+        cleaned = type(record)(*(clean_record(value, clean) for value in structs.astuple(record)))
+    return cast("RecordT", cleaned)
