@@ -70,7 +70,8 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
     """
     keys = (key.name for key in fields(AgentLaunchProfile) if key.name != "folder")
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
-    return ["the accepted test commands" if key == "accepted" else key for key in changed]
+    names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer"}
+    return [*dict.fromkeys(names.get(key, key) for key in changed)]
 
 
 def _list_watched_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:

@@ -105,6 +105,10 @@ class AgentLaunchProfile:
     bubblewrap: SharedPaths | None = None
     wrapper: Command = ()
     cleanup: Command = ()
+    reviewer: str = ""
+    """The name of the profile that reviews this one's work, if any."""
+    reviewer_profile: "AgentLaunchProfile | None" = None
+    """The settings with which that reviewer starts. It has no reviewer itself."""
     folder: Path = _SHIPPED_PROFILES_FILE.parent
     """The folder of the file that defines this profile."""
 
@@ -210,7 +214,31 @@ def load_profiles(
     if file is not None:
         profiles = _read_profiles_file(file, profiles)
     accepted = load_accepted_tests(environment)
-    return {name: replace(profile, accepted=accepted) for name, profile in profiles.items()}
+    return {
+        name: replace(
+            profile, accepted=accepted, reviewer_profile=_resolve_reviewer(profile, profiles)
+        )
+        for name, profile in profiles.items()
+    }
+
+
+def _resolve_reviewer(
+    author: AgentLaunchProfile, profiles: Mapping[str, AgentLaunchProfile]
+) -> AgentLaunchProfile | None:
+    """Return the settings with which the reviewer of ``author`` starts, if it has one."""
+    if not author.reviewer:
+        return None
+    reviewer = replace(profiles[author.reviewer].without_steps(), reviewer="")
+    if reviewer.has_wrapper or not author.has_wrapper:
+        return reviewer
+    # The reviewer runs the author's code, which must not get out of its wrapper that way.
+    return replace(
+        reviewer,
+        wrapper=author.wrapper,
+        bubblewrap=author.bubblewrap,
+        cleanup=author.cleanup,
+        folder=author.folder,
+    )
 
 
 def locate_accepted_tests(environment: Mapping[str, str]) -> Path | None:
@@ -256,13 +284,24 @@ def _read_profiles_file(
     """Return the ``shipped`` profiles together with those of ``file``. All mistakes in the file are raised at once."""
     profiles = dict(shipped)
     mistakes = list[ConfigMistake]()
-    for name, entry in read_document(file).iter_mapping("claude: {test: [pytest, -q]}"):
+    entries = dict(read_document(file).iter_mapping("claude: {test: [pytest, -q]}"))
+    for name, entry in entries.items():
         with _collect_mistake(mistakes):
             profile = _parse_profile(name, entry, profiles, mistakes)
             profiles[name] = replace(profile, folder=file.absolute().parent)
+            _check_reviewer_exists(profile, entry, {*shipped, *entries})
     if mistakes:
         raise ConfigMistakes(mistakes)
     return profiles
+
+
+def _check_reviewer_exists(profile: AgentLaunchProfile, entry: Entry, names: set[str]) -> None:
+    setting = dict(entry.iter_mapping("")).get("reviewer")
+    if setting and profile.reviewer and profile.reviewer not in names:
+        raise setting.build_mistake(
+            f"there is no profile {quote_for_error(profile.reviewer)}: "
+            f"take one of {', '.join(sorted(names))}, or false for no review"
+        )
 
 
 @contextmanager
@@ -428,6 +467,12 @@ def _parse_siblings(entry: Entry) -> tuple[str, ...]:
     return tuple(row.parse_name() for row in rows)
 
 
+def _parse_reviewer(entry: Entry) -> str:
+    """Parse the name of the reviewing profile. ``false`` turns off a reviewer that was inherited."""
+    name = entry.parse_name()
+    return "" if name.lower() == "false" else name
+
+
 def _parse_limits(entry: Entry) -> dict[str, float]:
     limits = {}
     for key, value in entry.iter_mapping("{attempts: 3, dollars: 5}"):
@@ -531,5 +576,6 @@ _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "bubblewrap": _parse_bubblewrap,
     "wrapper": _parse_non_repository_command,
     "cleanup": _parse_non_repository_command,
+    "reviewer": _parse_reviewer,
 }
 """The function that parses the value of each key of a profile."""
