@@ -35,6 +35,8 @@ class EarlierTestsOutcome(StrEnum):
     """They were not run, since the files do not tell tests from code."""
     COULD_NOT_RUN = "could-not-run"
     """Their run gave no result, for example since the time was up."""
+    FAILED_BEFORE = "failed-before"
+    """They fail, but do so on the base branch too."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +45,8 @@ class SuiteCounts:
 
     passed: int
     skipped: int = 0
+    failed: int = 0
+    """In a run that has passed, these are failures that the test command ignores."""
 
 
 @dataclass(frozen=True, slots=True)

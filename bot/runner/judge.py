@@ -199,6 +199,8 @@ class WorkJudge:
             ),
             only_in_workspace=passed.only_in_workspace,
             undone_edits=workspace.undone_edits,
+            earlier_tests=passed.earlier_tests,
+            test_output=passed.test_output,
         )
 
     async def _confirm_push(

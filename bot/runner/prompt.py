@@ -17,7 +17,7 @@ from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.runner.prompt_noise import NoiseFilter, remove_footers
 from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
 from bot.system.terminal import substitute_program_name
-from bot.text.agent_reports import NO_CHANGE_PREFIX
+from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
 
@@ -39,6 +39,12 @@ The current folder is a git worktree of {repository}, on a branch for this issue
   Remove your scratch files.
 - New files that git ignores are not published.
 - {tests}
+- Never weaken tests to make them pass: do not delete, skip, empty or loosen a test, narrow what the test command runs,
+  hide its failure, or fit the code to a test's inputs. Add tests for what you change.
+- Change what a test expects only if the issue asks for that behaviour. Then say which tests and why,
+  in a paragraph of your summary that begins with "{changed_tests}".
+- If a test seems wrong, or cannot pass together with what the issue asks for, leave it as it is,
+  run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
 - A change in .github/workflows/ is held back for a person.
 - Nobody reads your output while you work. To reach people, use these commands:
   - `ecos note '{item}' 'TEXT'` leaves a note for whoever works on this or a dependent issue next.
@@ -63,6 +69,9 @@ _NEW_WORK_GOAL = "Do what the issue asks for."
 _REPAIR_GOAL = (
     "Its pull request needs repair: fix the failed checks, reviews and conflicts listed below."
 )
+_FAILED_TESTS_REMARK = """\
+If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask as described above, and exit.
+"""
 _ISSUE_EDITED_SECTION = """\
 ## The issue was edited
 
@@ -152,6 +161,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         summary_file=situation.summary_file,
         question=QUESTION_PREFIX,
         no_change=NO_CHANGE_PREFIX,
+        changed_tests=CHANGED_TESTS_PREFIX,
         decide=_TEXTS[situation.language].prompt_to_decide(),
         begins=SUMMARY_START_MARKER,
         ends=SUMMARY_END_MARKER,
@@ -190,6 +200,8 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield f"## The last attempt\n\nIts work is still here. It failed: {situation.earlier}.\n"
     if situation.output:
         yield _format_block_quote(situation.output)
+    if situation.earlier and situation.tests:
+        yield _FAILED_TESTS_REMARK
 
 
 def _render_context_sections(context: ContextReport, noise: NoiseFilter) -> Iterator[str]:

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import EarlierTestsCheck
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
@@ -23,6 +24,10 @@ class PassedWork:
 
     surroundings: Surroundings
     only_in_workspace: bool = False
+    earlier_tests: EarlierTestsCheck | None = None
+    """``None`` without a test command, and if a repair has no commit to publish."""
+    test_output: str = ""
+    """The end of what the commit's own tests wrote."""
 
 
 class WorkTester:

@@ -1,4 +1,4 @@
-"""Reads what an agent has marked in its own words: that an issue needs no change, and what it has decided.
+"""Reads what an agent has marked in its own words: that no change is needed, its decisions, why it changed tests.
 
 The marks are plain words, so that an agent needs no tool for them. Models translate and decorate them.
 """
@@ -8,12 +8,17 @@ from typing import NamedTuple
 
 NO_CHANGE_PREFIX = "Already done:"
 DECISION_PREFIX = "DECISION:"
+CHANGED_TESTS_PREFIX = "CHANGED TESTS:"
 
 _NO_CHANGE_MARK = re.compile(
     r"[#*_`\s]*(?:already done|d[ée]j[àa] fait)[*_`\s]*:[\W_]*[^\W_]", re.IGNORECASE
 )
 _DECISION_LINE = re.compile(
     r"[-+#*_`\s]*(?:[0-9]+[.)][*_`\s]+)?d[ée]cision(?: [0-9]+)?[*_`\s]*:(?:[*_`]+(?!\S))?(?P<words>.*)",
+    re.IGNORECASE,
+)
+_CHANGED_TESTS_MARK = re.compile(
+    r"[-+#*_`\s]*(?:changed tests?|tests? changed|tests? modifi[ée]s?)[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)",
     re.IGNORECASE,
 )
 
@@ -51,6 +56,21 @@ def read_agent_report(text: str) -> AgentReport:
             decision_indent = None
     summary = "\n".join(other_lines).strip() if decisions else text
     return AgentReport(tuple(dict.fromkeys(decisions)), summary)
+
+
+def find_reason_for_changed_tests(summary: str) -> str:
+    """Return the paragraphs of ``summary`` that follow the mark or heading "CHANGED TESTS", as one line."""
+    reasons: list[list[str]] = []
+    is_in_reason = False
+    for line in read_agent_report(summary).summary.splitlines():
+        if mark := _CHANGED_TESTS_MARK.match(line):
+            reasons.append(line[mark.end() :].split())
+            is_in_reason = True
+        elif is_in_reason:
+            is_in_reason = not line.startswith("#") if line.strip() else not reasons[-1]
+            if is_in_reason:
+                reasons[-1] += line.split()
+    return " ".join(word for reason in reasons for word in reason)
 
 
 def find_no_change_report(summary: str) -> str:

@@ -90,6 +90,7 @@ class AgentLaunchProfile:
     link: tuple[Command, ...] | None = None
     pin: tuple[Command, ...] | None = None
     tests_first: bool = False
+    earlier_tests: bool = True
     siblings: tuple[str, ...] = ()
     repositories: Mapping[str, RepositorySteps] = field(default_factory=dict)
     accepted: Mapping[str, RepositorySteps] = field(default_factory=dict)
@@ -563,6 +564,7 @@ _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "link": _parse_commands,
     "pin": _parse_commands,
     "tests_first": Entry.parse_boolean,
+    "earlier_tests": Entry.parse_boolean,
     "siblings": _parse_siblings,
     "repositories": _parse_repositories,
     "skills": lambda entry: parse_profile("", {"skills": entry}).skills,
