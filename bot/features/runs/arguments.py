@@ -262,6 +262,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts the fields ``passed`` and ``failed_command``. An older bot refuses them."""
     takes_pushes: bool = False
     """Whether the bot accepts ``Beat.pushing``. An older bot refuses it."""
+    books_reviews: bool = False
+    """Whether the bot has ``runs.begin_review``."""
     is_redone: bool = False
     """Whether earlier work on the issue was taken out of a pull request, which may still describe that work."""
     earlier_push: EarlierPush | None = None

@@ -15,6 +15,7 @@ from bot.features.runs import (
 )
 from bot.features.runs.push_watcher import PushWatcher
 from bot.features.runs.readings import facts as reading_facts
+from bot.features.runs.readings import review_facts, review_rules
 from bot.features.runs.readings.watcher import LostReadingWatcher
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
@@ -36,6 +37,7 @@ AGENT_RUNS_FEATURE = Feature(
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
         reading_facts.FOLD,
+        *review_facts.FOLDS,
         requests.FOLD,
     ),
     tables=(
@@ -60,6 +62,7 @@ AGENT_RUNS_FEATURE = Feature(
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
         *reading_facts.LOG_DESCRIPTIONS,
+        *review_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,
@@ -69,6 +72,7 @@ AGENT_RUNS_FEATURE = Feature(
         pin_facts.decide_test_report,
         push_rules.decide_push,
         reading_facts.decide_reading,
+        review_rules.decide_review_call,
     ),
     decision_inputs=(
         rules.NEEDS,
@@ -77,6 +81,7 @@ AGENT_RUNS_FEATURE = Feature(
         pin_facts.NEEDS,
         push_rules.NEEDS,
         reading_facts.NEEDS,
+        review_rules.NEEDS,
     ),
     workers=(LostAttemptWatcher, LostReadingWatcher, PushWatcher),
 )

@@ -17,6 +17,7 @@ from bot.state.feature_tables.attempts import (
     LimitSettings,
     ProfileAccount,
     ProfilePause,
+    ReviewBooking,
     Run,
     RunnerBackoff,
     Usage,
@@ -60,6 +61,17 @@ class ProfileBudget:
             return ProfilePause()
         return pause if pause and pause.is_in_force(self.now) else None
 
+    @property
+    def running_reviews(self) -> list[ReviewBooking]:
+        """The reviews that this profile does now, for attempts of any profile."""
+        reviews = (booking.review for booking in list_running_bookings(self.state))
+        return [review for review in reviews if review and review.profile == self.profile]
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether an attempt, a reading or a review runs, and so reserves a part of the daily limits."""
+        return bool(self.account.running or self.account.reading or self.running_reviews)
+
     def find_runner_obstacle(self, runner: str) -> TurnCause | None:
         """Return why ``runner`` may not start any attempt at all, or None if it may."""
         if self.pause and self.pause.only is None:
@@ -80,7 +92,7 @@ class ProfileBudget:
 
         It is None while an attempt is running, since that attempt may leave some of its allowance unused.
         """
-        return None if self.account.is_busy else self._find_reached_daily_limit()
+        return None if self.is_busy else self._find_reached_daily_limit()
 
     @property
     def has_attempts_left_today(self) -> bool:
@@ -90,9 +102,7 @@ class ProfileBudget:
     def _find_reached_daily_limit(self) -> TurnCause | None:
         if not self.has_attempts_left_today:
             return TurnCause.DAILY_ATTEMPTS
-        divisor = (
-            MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.account.is_busy else MIN_ALLOWANCE_DIVISOR
-        )
+        divisor = MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.is_busy else MIN_ALLOWANCE_DIVISOR
         for limit_name in ("minutes", "dollars"):
             if (remaining := self._compute_remaining_today(limit_name, None)) is not None:
                 full_allowance = min(
@@ -186,6 +196,27 @@ class ProfileBudget:
         time = self._compute_allowance_for_limit("minutes", run.used.time, own_booking)
         return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
 
+    def compute_left_for_review(
+        self, limit_name: str, author: "ProfileBudget", booking: AttemptBooking
+    ) -> int | None:
+        """Return what a review by this profile may use of ``minutes`` or ``dollars``, or None without a limit.
+
+        ``booking`` is the attempt of ``author`` whose work is reviewed.
+        """
+        used = AGENT_RUNS.of(self.state).get(booking.item, Run(self.now)).used
+        if limit_name == "minutes":
+            by_attempt, by_issue, by_reviews = booking.time, used.time, used.review_time
+        else:
+            by_attempt, by_issue, by_reviews = _assume_cost(booking), used.cost, used.review_cost
+        remainders = []
+        if limit_name in author.limits:
+            remainders.append(author.limits[limit_name] - by_issue - by_attempt)
+        if limit_name in self.limits:
+            remainders.append(self.limits[limit_name] - by_reviews)
+        if (today := self._compute_remaining_today(limit_name, booking)) is not None:
+            remainders.append(today - by_attempt if author.profile == self.profile else today)
+        return max(0, min(remainders)) if remainders else None
+
     def _compute_allowance_for_limit(
         self, limit_name: str, used: int, own_booking: AttemptBooking | None
     ) -> int | None:
@@ -234,14 +265,27 @@ class ProfileBudget:
         today = get_usage_today(self.account, self.now)
         if reading := self.account.reading:
             today += Usage(time=reading.most_time, cost=reading.most_cost or reading.cost or 0)
-        other_bookings = [booking for booking in self.account.running if booking != own_booking]
-        if limit_name == "minutes":
-            return (
-                daily_limit
-                - today.time
-                - sum(max(booking.most_time or 0, booking.time) for booking in other_bookings)
+        for booking in list_running_bookings(self.state):
+            if own_booking is None or booking.token != own_booking.token:
+                today += self._compute_reservation(booking)
+        return daily_limit - (today.time if limit_name == "minutes" else today.cost)
+
+    def _compute_reservation(self, booking: AttemptBooking) -> Usage:
+        """Return what a running attempt of any profile, with its review, reserves of this profile's day."""
+        review = booking.review
+        for_review = Usage()
+        if review and review.profile == self.profile:
+            for_review = Usage(
+                time=max(review.most_time, review.time),
+                cost=max(review.most_cost or 0, review.cost or 0),
             )
-        return daily_limit - today.cost - sum(map(_compute_reserved_cost, other_bookings))
+        if booking not in self.account.running:
+            return for_review
+        # The author rests during the review, which can so use what the attempt has reserved.
+        return Usage(
+            time=max(booking.most_time or 0, booking.time + for_review.time),
+            cost=max(booking.most_cost or 0, _assume_cost(booking) + for_review.cost),
+        )
 
     def _is_limit_reached(self, limit_name: str, used: int) -> bool:
         return limit_name in self.limits and used >= self.limits[limit_name]
@@ -260,11 +304,9 @@ class ProfileBudget:
         return None
 
 
-def _compute_reserved_cost(booking: AttemptBooking) -> int:
-    """Return the cost that a running attempt reserves of its profile's daily limit."""
-    if booking.cost is None:
-        return booking.largest_allowance or 0
-    return max(booking.most_cost or 0, booking.cost)
+def _assume_cost(booking: AttemptBooking) -> int:
+    """Return what a running attempt has cost. An agent that reports nothing may have spent its allowance."""
+    return (booking.largest_allowance or 0) if booking.cost is None else booking.cost
 
 
 def build_budget(

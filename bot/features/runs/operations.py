@@ -197,3 +197,19 @@ REPORT_READING = Operation(
     handler=lambda bot: _get_run_service(bot).readings.record_report,
     effect=IDEMPOTENT,
 )
+BEGIN_REVIEW = Operation(
+    name="runs.begin_review",
+    params=reading_arguments.BeginReview,
+    result=reading_arguments.ReviewAllowance,
+    handler=lambda bot: _get_run_service(bot).begin_review,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+REPORT_REVIEW = Operation(
+    name="runs.report_review",
+    params=reading_arguments.ReportReview,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_review_use,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)

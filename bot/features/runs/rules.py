@@ -35,6 +35,7 @@ from bot.features.runs.facts import (
 from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.pin_facts import deliver_result
+from bot.features.runs.readings.review_rules import charge_lost_review
 from bot.features.runs.turns.guard import StartGuard
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -334,6 +335,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     state = situation.known
     if (booking := find_booking(call.profile, call.token, state)) is None:
         return Decision(decide_late_charge(call, state))
+    if lost := charge_lost_review(call.profile, booking, situation.now):
+        return Decision(lost) + _decide_attempt_end(call, situation.with_facts_applied(lost))
     item = booking.item
     if call.ending is AgentAttemptEnding.VANISHED and push_rules.has_announced_push(booking, state):
         call = replace(call, ending=AgentAttemptEnding.PUSH_FAILED)  # The work had passed.

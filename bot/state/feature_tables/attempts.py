@@ -40,6 +40,10 @@ class Usage:
     """The time during which an agent was running, in milliseconds."""
     cost: int = 0
     """The cost in millionths of a dollar."""
+    review_time: int = 0
+    """The part of ``time`` that reviews have used."""
+    review_cost: int = 0
+    """The part of ``cost`` that reviews have used."""
 
     def __add__(self, other: "Usage") -> "Usage":
         return Usage(
@@ -47,7 +51,37 @@ class Usage:
             self.turns + other.turns,
             self.time + other.time,
             self.cost + other.cost,
+            self.review_time + other.review_time,
+            self.review_cost + other.review_cost,
         )
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewCharge:
+    """What one review by the agent of ``profile`` has used. Time and cost are as in ``AgentAttempt``."""
+
+    profile: str
+    time: int
+    cost: int | None
+    estimated: bool = False
+
+    @property
+    def usage(self) -> Usage:
+        cost = self.cost or 0
+        return Usage(time=self.time, cost=cost, review_time=self.time, review_cost=cost)
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewBooking:
+    """The running review of an attempt's work by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
+
+    name: str
+    profile: str
+    seen: Instant
+    most_time: int
+    most_cost: int | None
+    time: int = 0
+    cost: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +120,8 @@ class AgentAttempt:
     broke_off: bool = False
     """Whether the agent did not finish the work that was pushed."""
     set_up_fault: SetUpFault | None = None
+    reviews: tuple[ReviewCharge, ...] = ()
+    """The reviews that have ended. They are not part of ``time`` and ``cost``."""
 
 
 class InterventionReason(StrEnum):
@@ -111,7 +147,7 @@ class Run:
     attempts: tuple[AgentAttempt, ...] = ()
     """The most recent attempts, oldest first."""
     total: Usage = Usage()
-    """The usage of all attempts that have ended."""
+    """The usage of all attempts and reviews that have ended."""
     used: Usage = Usage()
     """The usage since a person last allowed more."""
     pull: IssueId | None = None
@@ -162,6 +198,7 @@ class AttemptBooking:
     """The largest ``most_cost`` at an earlier heartbeat."""
     shares_pull: bool = False
     """Whether the attempt joins a pull request that is open, or that another attempt will open."""
+    review: ReviewBooking | None = None
 
     @property
     def largest_allowance(self) -> int | None:
@@ -253,11 +290,6 @@ class ProfileAccount:
     opened: int = 0
     """How many pull requests the profile has ever opened."""
     reading: ReadingBooking | None = None
-
-    @property
-    def is_busy(self) -> bool:
-        """Whether an attempt or a reading runs, and so reserves a part of the daily limits."""
-        return bool(self.running or self.reading)
 
 
 def _update_account_after_transfer(

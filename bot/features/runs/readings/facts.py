@@ -27,6 +27,8 @@ from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId
 
 MAX_READING_TIME = Duration(30 * 60_000)
+LOG_INTERVAL = Duration(30_000)
+"""How much time a reading may use before that is written to the log."""
 
 
 @kind("reading-start-called")

@@ -23,7 +23,8 @@ from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCal
 from bot.features.runs.limits import build_budget
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
 from bot.features.runs.push_facts import PushCalled
-from bot.features.runs.service import drops, listing, merge_tests, pins, requesting
+from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
+from bot.features.runs.service import drops, listing, merge_tests, pins, requesting, reviews
 from bot.features.runs.service.chores import list_chores
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
@@ -247,6 +248,15 @@ class RunService:
     async def record_merge_test(self, caller: Caller, params: ReportMergeTest) -> bool:
         caller = await _build_agent_caller(caller, params.profile)
         return await merge_tests.record_merge_test(self._calls, caller, params)
+
+    async def begin_review(self, caller: Caller, params: BeginReview) -> ReviewAllowance:
+        caller = await _build_agent_caller(caller, params.profile)
+        _validate_profile_name(params.reviewer)
+        return await reviews.begin_review(self._runner_calls, caller, params)
+
+    async def record_review_use(self, caller: Caller, params: ReportReview) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        return await reviews.record_review_use(self._runner_calls, caller, params)
 
     async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
         """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it

@@ -18,7 +18,7 @@ def explain_runner_obstacle(obstacle: TurnCause, budget: ProfileBudget, runner: 
         return _explain_missing_program(name, backoff)
     if obstacle is TurnCause.DISK:
         return "Nothing starts, since the runner's disk is nearly full. It goes on once you have freed some space."
-    reserved = ", with what running attempts may still use" if budget.account.is_busy else ""
+    reserved = ", with what running attempts may still use" if budget.is_busy else ""
     option = obstacle.value.replace("_", "-")
     return (
         f"{name} is at its limit {option} for today (UTC){reserved}. "

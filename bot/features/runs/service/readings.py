@@ -11,18 +11,21 @@ from bot.features.runs.reading_arguments import (
     TakeResult,
 )
 from bot.features.runs.readings.facts import (
+    LOG_INTERVAL,
     ReadingStartCalled,
     ReadingUseCalled,
     build_lost_reading_call,
 )
+from bot.features.runs.readings.review_facts import ReviewUseCalled
 from bot.features.runs.service.units import convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.turn import TurnCause
 from bot.record.draft import CrewFault
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ReadingBooking, get_profile_account
-from bot.vocabulary import Duration
-
-LOG_INTERVAL = Duration(30_000)
-"""How much time a reading may use before that is written to the log."""
+from bot.state.feature_tables.attempts import (
+    MICROS_PER_DOLLAR,
+    ReadingBooking,
+    ReviewBooking,
+    get_profile_account,
+)
 
 
 class ReadingService:
@@ -69,7 +72,7 @@ class ReadingService:
             has_ended=params.is_last,
         )
         booking = get_profile_account(params.profile, caller.state).reading
-        if booking and booking.token == call.token and _is_worth_logging(call, booking):
+        if booking and booking.token == call.token and is_worth_logging(call, booking):
             await self._calls.submit_and_await_decision(call)
         reading = self._board.find_taken(params.token)
         if reading is None:
@@ -80,7 +83,10 @@ class ReadingService:
         return ReportResult(reading.order)
 
 
-def _is_worth_logging(call: ReadingUseCalled, booking: ReadingBooking) -> bool:
+def is_worth_logging(
+    call: ReadingUseCalled | ReviewUseCalled, booking: ReadingBooking | ReviewBooking
+) -> bool:
+    """Return whether a runner that is lost after ``call`` would be charged too little without it."""
     has_begun = call.time > 0 and not booking.time
     is_due = call.time - booking.time >= LOG_INTERVAL
     return call.has_ended or has_begun or is_due or call.cost != booking.cost

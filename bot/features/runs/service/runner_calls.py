@@ -5,10 +5,20 @@ from bot.errors import Outage, RequestParked
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
 from bot.features.runs.pin_facts import PushAnnounced
 from bot.features.runs.push_facts import PushCalled
+from bot.features.runs.readings.review_facts import ReviewStartCalled, ReviewUseCalled
 from bot.record.text import Text
 from bot.vocabulary import IssueId, RepoId
 
-RunnerCall = StartCalled | BeatCalled | EndCalled | BaseCalled | PushAnnounced | PushCalled
+RunnerCall = (
+    StartCalled
+    | BeatCalled
+    | EndCalled
+    | BaseCalled
+    | PushAnnounced
+    | PushCalled
+    | ReviewStartCalled
+    | ReviewUseCalled
+)
 _CallKey = tuple[type[RunnerCall], IssueId | RepoId]
 
 

@@ -243,7 +243,8 @@ class AttemptStarter:
         if self._may_slot_start(caller, params):
             reason, message = await self._explain_no_work(caller, params)
         busy = (
-            get_profile_account(profile, caller.state).is_busy or self._starts_in_progress[profile]
+            build_budget(profile, caller.state, caller.ports.now()).is_busy
+            or self._starts_in_progress[profile]
         )
         is_looking_for_work = self._is_looking_for_work(caller, params, reason)
         is_catching_up = staleness is not None and not staleness.is_lasting
@@ -668,6 +669,7 @@ def _add_attempt_to_job(
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,
+        books_reviews=True,
         is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),
         attempt=attempt.number,

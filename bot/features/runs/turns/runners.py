@@ -101,7 +101,7 @@ class StartTurnFinder:
         obstacle = obstacle or checker.find_runner_obstacle()
         if obstacle is TurnCause.PAUSED and budget.pause and budget.pause.until:
             return TurnCause.BACKOFF
-        if obstacle in DAILY_LIMITS and budget.account.is_busy:
+        if obstacle in DAILY_LIMITS and budget.is_busy:
             return TurnCause.QUEUED  # A running attempt may leave some of its allowance.
         if obstacle:
             return obstacle
