@@ -178,28 +178,54 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
     )
 
 
+def render_vouched_context(context: ContextReport) -> Iterator[str]:
+    """Yield the issue, its plan and what maintainers have said, without the words of the agents that worked on it."""
+    noise = NoiseFilter()
+    yield "## The issue\n"
+    yield from _quote_issue(context, noise)
+    requests = [*context.get("reviews", ()), *context.get("rejections", ())]
+    yield from _render_section(
+        "Changes that maintainers have requested",
+        [request for request in requests if request.get("origin") == "maintainer"],
+        _render_review,
+    )
+    entries_by_heading: dict[str, Sequence[ContextEntry]] = {
+        "Maintainers' answers to the author": context.get("questions", ()),
+        "Maintainers' comments, the newest first": context.get("comments", ()),
+        "Maintainers' comments on the plan, the newest first": context.get("plan_comments", ()),
+    }
+    for heading, entries in entries_by_heading.items():
+        vouched = [entry for entry in entries if entry.get("origin") == "maintainer"]
+        yield from _render_section(heading, vouched, _render_entry)
+    yield from _render_section(
+        "The plan that it belongs to (other issues do the rest)",
+        context.get("plan"),
+        partial(_render_issue, noise=noise),
+    )
+
+
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.siblings:
         yield render_siblings_section(situation.siblings)
     if situation.undone_edits:
         yield _UNDONE_EDITS_SECTION
-        yield _format_block_quote("\n".join(situation.undone_edits))
+        yield format_block_quote("\n".join(situation.undone_edits))
     if situation.has_changed_dependency:
         yield _DEPENDENCY_CHANGED_SECTION
     if situation.was_edited:
         yield _ISSUE_EDITED_SECTION
     if situation.conflicts:
         yield _CONFLICTS_SECTION
-        yield _format_block_quote("\n".join(situation.conflicts))
+        yield format_block_quote("\n".join(situation.conflicts))
     if situation.dropped:
         yield _DROPPED_SECTION.format(issues=", ".join(situation.dropped))
     if situation.earlier_decisions:
         yield _EARLIER_DECISIONS_SECTION
-        yield _format_block_quote("\n".join(situation.earlier_decisions))
+        yield format_block_quote("\n".join(situation.earlier_decisions))
     if situation.earlier:
         yield f"## The last attempt\n\nIts work is still here. It failed: {situation.earlier}.\n"
     if situation.output:
-        yield _format_block_quote(situation.output)
+        yield format_block_quote(situation.output)
     if situation.earlier and situation.tests:
         yield _FAILED_TESTS_REMARK
 
@@ -372,8 +398,8 @@ def _format_entry_heading(*parts: object) -> str:
 def _quote_texts(*texts: str | None, is_cut: bool | None) -> Iterator[str]:
     """Yield one quotation that has each of ``texts`` as a paragraph, or nothing if all are empty."""
     if text := "\n\n".join(filter(None, texts)):
-        yield _format_block_quote(text + (" … (cut)" if is_cut else ""))
+        yield format_block_quote(text + (" … (cut)" if is_cut else ""))
 
 
-def _format_block_quote(text: str) -> str:
+def format_block_quote(text: str) -> str:
     return "".join(f"> {line}".rstrip() + "\n" for line in text.splitlines())

@@ -1,0 +1,1 @@
+"""Has what the reviews of issues and of plans share."""
