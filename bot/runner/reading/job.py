@@ -1,8 +1,7 @@
 """Takes a reading, and carries out the bot's orders until the bot is content."""
 
 import asyncio
-from collections.abc import Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 
 import msgspec
@@ -14,10 +13,9 @@ from bot.features.runs.reading_arguments import ReadingGrant, ReportReading, Tak
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.failure_comparison import build_agent_failure_signature, is_same_error
-from bot.runner.blame.trial import prepare_trial, run_trial
+from bot.runner.blame.trial import prepare_trial
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.reading.answer_file import read_answer_file
+from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.scratch import ScratchFolder
 from bot.system.files import remove_tree
 from bot.system.tasks import cancel_and_wait, wait_for
@@ -26,8 +24,6 @@ REPORT_INTERVAL_SECONDS = 2
 ORDER_POLL_SECONDS = 0.1
 MAX_FAILED_REPORTS = 30
 LAST_REPORT_TIMEOUT_SECONDS = 5
-DOLLAR_SHARE_PER_RUN = 0.75
-"""The part of the remaining money that one run gets. It may report no cost, and a correction may follow."""
 MAX_RESULT_BYTES = 250_000
 """The size of the largest result that fits into a request to the bot."""
 
@@ -61,17 +57,7 @@ class _ReadingExecutor:
             environment=parts.environment,
             tokens=(parts.pulls.token(),),
         )
-        self._agent_runs: list[supervise.ProgramProgress] = []
-        self._dollars_assumed = 0.0
-        """What the runs that reported no cost were allowed to spend."""
-
-    @property
-    def _seconds_used(self) -> float:
-        return sum(run.seconds for run in self._agent_runs)
-
-    @property
-    def _dollars_reported(self) -> float:
-        return sum(run.dollars or 0 for run in self._agent_runs)
+        self._agent = ReadingAgent(parts.workspaces.git, grant.seconds, grant.dollars)
 
     async def run(self) -> None:
         """Carry out all orders. However that ends, report the cost and remove the checkouts."""
@@ -113,13 +99,11 @@ class _ReadingExecutor:
     async def _report(
         self, result: ReadingResult | None = None, *, is_last: bool = False
     ) -> ReadingOrder | None:
-        is_cost_known = all(run.dollars is not None for run in self._agent_runs)
-        is_estimated = not is_cost_known and self._grant.dollars is not None
         report = ReportReading(
             profile=self._grant.job.profile,
             token=self._grant.token,
-            seconds=self._seconds_used,
-            dollars=None if is_estimated else self._dollars_reported,
+            seconds=self._agent.seconds_used,
+            dollars=self._agent.dollars_to_charge,
             result=result,
             is_last=is_last,
         )
@@ -131,7 +115,7 @@ class _ReadingExecutor:
             if order == self._grant.order:
                 await self._prepare_folder()
             if order.prompt:
-                result = await self._ask_agent(order)
+                result = await self._agent.ask(self._launch_job, order)
             else:
                 result = ReadingResult(
                     order.number, quotes=await self._scratch.find_quotes(order.texts)
@@ -156,56 +140,3 @@ class _ReadingExecutor:
         await supervise.end_leftover_processes(prepare_trial(self._launch_job))
         await self._remove_files()
         await self._scratch.fill()
-
-    def _allot_next_run(self) -> launch.LaunchJob | None:
-        """Return the job with the time and money for one more run, or None if either is used up."""
-        minutes = (self._grant.seconds - self._seconds_used) / 60
-        dollars = self._grant.dollars
-        if dollars is not None:
-            dollars -= self._dollars_reported + self._dollars_assumed
-            dollars *= DOLLAR_SHARE_PER_RUN
-        if minutes <= 0 or (dollars is not None and dollars <= 0):
-            return None
-        return replace(self._launch_job, minutes=minutes, dollars=dollars)
-
-    @contextmanager
-    def _count_run(self, job: launch.LaunchJob) -> Iterator[supervise.ProgramProgress]:
-        """Yield the progress of a new run of the agent, which counts against the allowance."""
-        progress = supervise.ProgramProgress()
-        self._agent_runs.append(progress)
-        yield progress
-        if progress.dollars is None:
-            self._dollars_assumed += job.dollars or 0
-
-    async def _ask_agent(self, order: ReadingOrder) -> ReadingResult:
-        """Run the agent within what is left of the allowance, and return its answer."""
-        if (job := self._allot_next_run()) is None:
-            return ReadingResult(order.number, fault=CrewFault.AGENT_LIMIT)
-        answer_file = self._scratch.workspace / ANSWER_FILE
-        remove_tree(answer_file)
-        with self._count_run(job) as progress:
-            ending = await supervise.run_agent(job, order.prompt, progress)
-        result = read_answer_file(answer_file, order.number)
-        if result.fault is not CrewFault.NO_ANSWER_FILE:
-            return result
-        if ending.kind == "limit":
-            return replace(result, fault=CrewFault.AGENT_LIMIT, detail=ending.detail)
-        is_charged_allowance = progress.dollars is None and job.dollars is not None
-        if is_charged_allowance and await self._does_trial_fail_alike(ending):
-            progress.dollars = 0  # It did not reach its model.
-            detail = f"{ending.detail}, and does no better on a trivial task"
-            return replace(result, fault=CrewFault.AGENT_FAILED, detail=detail)
-        if ending.kind == "exited":
-            return result
-        return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
-
-    async def _does_trial_fail_alike(self, ending: supervise.ProgramEnding) -> bool:
-        """Give the agent the trivial task, as an attempt does, and return whether that fails like ``ending``."""
-        if (job := self._allot_next_run()) is None:
-            return False
-        with self._count_run(job) as progress:
-            failure = await run_trial(prepare_trial(job), self._parts.workspaces.git, progress)
-        if not (failure and is_same_error(failure, build_agent_failure_signature(ending, job))):
-            return False
-        progress.dollars = progress.dollars or 0
-        return True

@@ -74,7 +74,7 @@ Sound work has no finding.
 
 Write JSON of this form to the file `{answer_file}` in the current folder, and exit. Only that file is read.
 
-{{"criteria": [{{"number": 1, "reason": "What you tried or read, and saw.", "status": "met", "place": "src/cart.py:42"}}],
+{{"criteria": [{{"number": 1, "reason": "What you tried, and saw.", "status": "met", "place": "src/cart.py:42"}}],
  "findings": [{{"problem": "What goes wrong, and for which input.", "place": "src/cart.py:57"}}]}}
 
 A place is one path from this folder with one line, as the file was when you got it. For a deleted file give only the

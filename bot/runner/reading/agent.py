@@ -1,0 +1,113 @@
+"""Runs the agent of a planner or a reviewer within its allowance, and takes its answer."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+
+from bot.record.draft import CrewFault
+from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
+from bot.runner.agents import launch, supervise
+from bot.runner.blame.failure_comparison import build_agent_failure_signature, is_same_error
+from bot.runner.blame.trial import prepare_trial, run_trial
+from bot.runner.git.program import Git
+from bot.runner.reading.answer_file import read_answer_file
+from bot.system.files import remove_tree
+
+DOLLAR_SHARE_PER_RUN = 0.75
+"""The part of the remaining money that one run gets. It may report no cost, and a correction may follow."""
+
+
+class ReadingAgent:
+    """All runs of an agent for one reading, which share ``most_seconds`` and ``most_dollars``."""
+
+    def __init__(self, git: Git, most_seconds: float, most_dollars: float | None) -> None:
+        self._git = git
+        self._most_seconds = most_seconds
+        self._most_dollars = most_dollars
+        self._runs: list[supervise.ProgramProgress] = []
+        self._dollars_assumed = 0.0
+        """What the runs that reported no cost were allowed to spend."""
+
+    @property
+    def seconds_used(self) -> float:
+        return sum(run.seconds for run in self._runs)
+
+    @property
+    def dollars_spent(self) -> float | None:
+        """The cost of all runs, or None if one has not reported its cost."""
+        is_known = all(run.dollars is not None for run in self._runs)
+        return self._dollars_reported if is_known else None
+
+    @property
+    def dollars_to_charge(self) -> float | None:
+        """The cost to tell the bot, or None if it must assume the whole allowance."""
+        return self._dollars_reported if self._most_dollars is None else self.dollars_spent
+
+    @property
+    def last_line(self) -> str:
+        return self._runs[-1].line if self._runs else ""
+
+    @property
+    def _dollars_reported(self) -> float:
+        return sum(run.dollars or 0 for run in self._runs)
+
+    def _allot_next_run(self, launch_job: launch.LaunchJob) -> launch.LaunchJob | None:
+        """Return the job with the time and money for one more run, or None if either is used up."""
+        minutes = (self._most_seconds - self.seconds_used) / 60
+        dollars = self._most_dollars
+        if dollars is not None:
+            dollars -= self._dollars_reported + self._dollars_assumed
+            dollars *= DOLLAR_SHARE_PER_RUN
+        if minutes <= 0 or (dollars is not None and dollars <= 0):
+            return None
+        return replace(launch_job, minutes=minutes, dollars=dollars)
+
+    @contextmanager
+    def _count_run(self, job: launch.LaunchJob) -> Iterator[supervise.ProgramProgress]:
+        """Yield the progress of a new run of the agent, which counts against the allowance."""
+        progress = supervise.ProgramProgress()
+        self._runs.append(progress)
+        try:
+            yield progress
+        except launch.CannotStart:
+            progress.dollars = 0
+            raise
+        if progress.dollars is None:
+            self._dollars_assumed += job.dollars or 0
+
+    async def ask(
+        self, launch_job: launch.LaunchJob, order: ReadingOrder, answer_name: str = ANSWER_FILE
+    ) -> ReadingResult:
+        """Run the agent within what is left of the allowance, and return its answer. Raises CannotStart and OSError."""
+        if (job := self._allot_next_run(launch_job)) is None:
+            return ReadingResult(order.number, fault=CrewFault.AGENT_LIMIT)
+        answer_file = job.workspace / answer_name
+        remove_tree(answer_file)
+        with self._count_run(job) as progress:
+            ending = await supervise.run_agent(job, order.prompt, progress)
+        result = read_answer_file(answer_file, order.number)
+        if result.fault is not CrewFault.NO_ANSWER_FILE:
+            return result
+        if ending.kind == "limit":
+            return replace(result, fault=CrewFault.AGENT_LIMIT, detail=ending.detail)
+        is_charged_allowance = progress.dollars is None and job.dollars is not None
+        if is_charged_allowance and await self._does_trial_fail_alike(job, ending):
+            progress.dollars = 0  # It did not reach its model.
+            detail = f"{ending.detail}, and does no better on a trivial task"
+            return replace(result, fault=CrewFault.AGENT_FAILED, detail=detail)
+        if ending.kind == "exited":
+            return result
+        return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
+
+    async def _does_trial_fail_alike(
+        self, launch_job: launch.LaunchJob, ending: supervise.ProgramEnding
+    ) -> bool:
+        """Give the agent the trivial task, as an attempt does, and return whether that fails like ``ending``."""
+        if (job := self._allot_next_run(launch_job)) is None:
+            return False
+        with self._count_run(job) as progress:
+            failure = await run_trial(prepare_trial(job), self._git, progress)
+        if not (failure and is_same_error(failure, build_agent_failure_signature(ending, job))):
+            return False
+        progress.dollars = progress.dollars or 0
+        return True
