@@ -267,7 +267,8 @@ def _parse_app_id(text: str) -> int:
 def _parse_planning_profile(text: str) -> str:
     """Return the name of the profile that plans, which proposals show on GitHub. Raises Misconfigured."""
     name = text.casefold()
-    if name and not AGENT_NAME_PATTERN.fullmatch(name):
+    is_model_key = name.startswith("sk-")
+    if is_model_key or (name and not AGENT_NAME_PATTERN.fullmatch(name)):
         raise Misconfigured(
             f"{PLANNER_VARIABLE}: expected the name of a profile, such as kilo, or none"
         )

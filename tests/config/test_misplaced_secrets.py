@@ -18,7 +18,8 @@ SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET":
 MISPLACED = {
     "the App's key": private_key(),
     "the App's key on one line": private_key().replace("\n", "\\n"),
-    "a model's key": "sk-proj-s3cret" + "x7Q" * 12,
+    "a model's key": "sk-proj-s3cret",
+    "a model's key of real length": "sk-proj-s3cret" + "x7Q" * 12,
     "a webhook secret": "5f3a9c0e7b1d4f6a8c2e0b9d7f5a3c1e",
 }
 CHECKED = [
