@@ -152,6 +152,18 @@ class _History:
             change &= await self.fetch_difference(parent.sha, sha)
         return change
 
+    async def fetch_change_after(self, sha: str, earlier: Change) -> Change:
+        """Fetch what a commit changes, including the lines of ``earlier`` that it rewrites to resolve a conflict.
+
+        The base never had those lines, so :meth:`fetch_change` takes their removal for the base's doing.
+        """
+        change = await self.fetch_change(sha)
+        commit = await self.fetch_commit(sha)
+        if commit is None or len(commit.parents) < 2:
+            return change
+        undone = await self.fetch_difference(commit.parents[0].sha, sha) & invert_change(earlier)
+        return change | undone if is_rewritten_by(earlier, change | undone) else change
+
     async def sum_changes(self, commits: Iterable[str]) -> Change:
         return sum([await self.fetch_change(sha) for sha in commits], Change())
 
@@ -193,7 +205,7 @@ class _Branch:
     async def has_work(self, work: DeliveredWork) -> bool | None:
         """Return whether the branch has ``work``, or ``None`` if GitHub does not show what that was."""
         stands = work.commit in self._in_effect.get(work.issue.number, ())
-        if stands and not work.repairs and self._has_only_commits_of_runners():
+        if stands and not work.repairs and self._has_only_plain_commits_of_runners():
             return True
         original = await self._history.fetch_commit(work.commit)
         change = await self._history.fetch_change(work.commit)
@@ -240,8 +252,10 @@ class _Branch:
             issue.number in self._commits[sha].list_issues(DROP_TRAILER) for sha in of_agents
         )
 
-    def _has_only_commits_of_runners(self) -> bool:
-        return self._commits.keys() <= self._issue_by_commit.keys()
+    def _has_only_plain_commits_of_runners(self) -> bool:
+        """Return whether runners made all commits, and none is a merge, which can lose any issue's lines."""
+        has_merge = any(len(commit.parents) > 1 for commit in self._whole.commits)
+        return not has_merge and self._commits.keys() <= self._issue_by_commit.keys()
 
     def _find_successor(self, work: DeliveredWork, original: ComparedCommit) -> str | None:
         """Find the commit that a rebase, an amend or a cherry-pick has made of ``original``."""
@@ -286,7 +300,7 @@ class _Branch:
             for commit in commits
         }
         for later in order[order.index(sha) + 1 :]:
-            later_change = await history.fetch_change(later)
+            later_change = await history.fetch_change_after(later, change)
             if later in of_others:
                 if change and change <= invert_change(later_change):
                     return True

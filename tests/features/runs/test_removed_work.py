@@ -11,7 +11,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.turns.texts import render_turn
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.lab.sandbox.model.commits import found
+from bot.lab.sandbox.model.commits import found, tip
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.joint_runs import find_joined_pull
@@ -80,6 +80,16 @@ class Morning(JointHarness):
         self.show_head(twin.sha)
         self.act(acts.Push("anna", WAZAA, 200, files))
         return self.amend_head(message, parent=parent)
+
+    def merge_base(self, files):
+        """Push a merge of the default branch, which results in ``files``."""
+        self.push(files)
+        base = tip(self.world.store, self.branch.ref.repo)
+        self.amend_head("Merge main", merges=base)
+        pull = self.world.store.issues[self.id(PULL)]
+        self.world.store = self.world.store.with_issue(
+            replace(pull, branch=replace(pull.branch, base=base))
+        )
 
     def report(self, job, commit=None):
         work = runs.PushedWork(
@@ -159,6 +169,24 @@ def test_work_that_the_base_has_got_is_not_lost():
     morning.act(acts.WriteFile("anna", WAZAA, "db", TABLE + INDEX))
     morning.act(acts.Push("anna", WAZAA, 200, {"other": "mine"}, rebase=True))
     assert morning.list_removed() == []
+
+
+@pytest.mark.parametrize("resolver", ["person", "issue", "index"])
+@pytest.mark.parametrize(
+    ("resolution", "is_removed"), [("both ways\n", False), ("their way\n", True)]
+)
+def test_resolved_conflict_loses_work_only_if_it_takes_the_side_of_the_base(
+    resolver, resolution, is_removed
+):
+    morning = Morning()
+    morning.act(acts.WriteFile("anna", WAZAA, "db", "their way\n"))
+    if resolver != "person":
+        morning.says("anna", getattr(morning, resolver), "/ecos repair")
+        job = morning.job()
+    morning.merge_base({"db": TABLE + resolution})
+    if resolver != "person":
+        morning.report(job)
+    assert morning.list_removed() == [morning.index] * is_removed
 
 
 def test_repair_that_undoes_its_issue_takes_it_out():
