@@ -10,10 +10,14 @@ from bot.toolchains.node.pnpm import Pnpm
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
+from bot.toolchains.suites.other_languages import OTHER_SUITES
 from bot.toolchains.toolchain import Command, Library, Link, Pin, ProjectFiles, Toolchain
 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
+
+SUITES = (*dict.fromkeys(toolchain.suite for toolchain in TOOLCHAINS), OTHER_SUITES)
+"""The conventions for tests, once for each language."""
 
 
 def get_toolchain(name: str) -> Toolchain | None:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
 
+from bot.toolchains.suites.conventions import SuiteConventions
 from bot.vocabulary import PinKind
 
 Command = tuple[str, ...]
@@ -113,6 +114,8 @@ class Toolchain(ABC):
     name: str
     manifests: tuple[str, ...]
     """The names of its manifests and lock files, as patterns for ``fnmatch``."""
+    suite = SuiteConventions()
+    """How its language keeps, configures, starts and reports tests."""
 
     @abstractmethod
     def is_used(self, files: ProjectFiles) -> bool:

@@ -18,18 +18,17 @@ from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, loc
 from bot.system.files import replace_file
 from bot.system.places import find_command
 from bot.toolchains.python.pip import PYTHON_PROGRAMS
+from bot.toolchains.suites.task_files import MAKEFILE_NAMES
 from bot.toolchains.table import TOOLCHAINS, is_manifest
 from bot.toolchains.toolchain import Command, ProjectFiles
 
-_MAKEFILE_NAMES = ("GNUmakefile", "makefile", "Makefile")
-"""The names of a Makefile, in the order in which make tries them."""
 _TEST_TARGET = re.compile(r"^(?:[\w./-]+ +)*test(?: +[\w./-]+)* *:(?!:?=)", re.MULTILINE)
 _PYTHON_PROBE_SECONDS = 30
 
 
 def is_read_for_proposal(path: str) -> bool:
     """Return whether a proposal may depend on the text of the file ``path``."""
-    return path in _MAKEFILE_NAMES or is_manifest(path)
+    return path in MAKEFILE_NAMES or is_manifest(path)
 
 
 def propose_tests(
@@ -45,7 +44,7 @@ def propose_tests(
             setup += proposal.setup
             if proposal.test:
                 return RepositorySteps(setup=setup or None, test=proposal.test)
-    makefile = next((files.texts[name] for name in _MAKEFILE_NAMES if name in files.texts), "")
+    makefile = next((files.texts[name] for name in MAKEFILE_NAMES if name in files.texts), "")
     if _TEST_TARGET.search(makefile) and has_program("make"):
         return RepositorySteps(setup=setup or None, test=(("make", "test"),))
     return None

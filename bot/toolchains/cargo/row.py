@@ -18,6 +18,7 @@ from bot.toolchains.cargo.manifest import (
     move_declaration,
     moves_only_in_manifest,
 )
+from bot.toolchains.cargo.suite import RUST_SUITE
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.lock_graph import LockedPackage
@@ -45,6 +46,7 @@ class Cargo(Toolchain):
     """cargo, with or without a lock file. A git pin stands for all crates that come from its repository."""
 
     name = "cargo"
+    suite = RUST_SUITE
     manifests = (_MANIFEST, _LOCK_FILE, ".cargo/config.toml", ".cargo/config")
 
     def is_used(self, files: ProjectFiles) -> bool:

@@ -16,6 +16,7 @@ from bot.toolchains.go.module_file import (
     parse_module_file,
     read_go_version,
 )
+from bot.toolchains.go.suite import GO_SUITE
 from bot.toolchains.toolchain import (
     LINKS_FOLDER,
     Command,
@@ -43,6 +44,7 @@ class Go(Toolchain):
     """Go's modules. A tagged version pins a release, and a pseudo-version a commit."""
 
     name = "go"
+    suite = GO_SUITE
     manifests = (_MANIFEST, _WORKSPACE_FILE, *_CHECKSUM_FILES)
 
     def is_used(self, files: ProjectFiles) -> bool:

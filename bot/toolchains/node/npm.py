@@ -28,6 +28,7 @@ from bot.toolchains.node.package_json import (
     read_members,
 )
 from bot.toolchains.node.specifiers import is_range
+from bot.toolchains.node.suite import NODE_SUITE
 from bot.toolchains.toolchain import (
     Command,
     Library,
@@ -55,6 +56,7 @@ class Npm(Toolchain):
     """npm, with or without a lock file."""
 
     name = "npm"
+    suite = NODE_SUITE
     manifests = (MANIFEST, *_LOCK_FILES)
 
     def is_used(self, files: ProjectFiles) -> bool:

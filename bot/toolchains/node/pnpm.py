@@ -28,6 +28,7 @@ from bot.toolchains.node.pnpm_files import (
     read_graph,
 )
 from bot.toolchains.node.specifiers import is_empty_range, move_specifier
+from bot.toolchains.node.suite import NODE_SUITE
 from bot.toolchains.toolchain import (
     Command,
     Library,
@@ -51,6 +52,7 @@ class Pnpm(Toolchain):
     """pnpm 9 and later."""
 
     name = "pnpm"
+    suite = NODE_SUITE
     manifests = (MANIFEST, _LOCK_FILE, _SETTINGS_FILE)
 
     def is_used(self, files: ProjectFiles) -> bool:

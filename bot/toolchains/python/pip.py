@@ -27,6 +27,7 @@ from bot.toolchains.python.requirements import (
     parse_requirement,
     read_package_name,
 )
+from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.toolchain import (
     Command,
     Library,
@@ -60,6 +61,7 @@ _FOLDERS_WITHOUT_PACKAGE = re.compile(
 
 class Pip(Toolchain):
     name = "pip"
+    suite = PYTHON_SUITE
     manifests = (
         *("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"),
         *PYTEST_SETTINGS_FILES,

@@ -18,6 +18,7 @@ from bot.toolchains.python.requirements import (
     parse_version,
     read_package_name,
 )
+from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.python.uv_lock import (
     LockedPackage,
     changes_only_locked_pins,
@@ -42,6 +43,7 @@ _PROJECT_SOURCE_KINDS = ("editable", "virtual")
 
 class Uv(Toolchain):
     name = "uv"
+    suite = PYTHON_SUITE
     manifests = ("pyproject.toml", "uv.lock", "uv.toml")
 
     def is_used(self, files: ProjectFiles) -> bool:

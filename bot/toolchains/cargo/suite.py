@@ -1,0 +1,52 @@
+"""How Rust projects keep their tests, and what ``cargo test`` prints."""
+
+import re
+import tomllib
+from collections.abc import Collection, Iterator
+
+from bot.toolchains.suites.calls import Call
+from bot.toolchains.suites.change import Change, FileRole
+from bot.toolchains.suites.conventions import OutputReader, RunCounts, SuiteConventions
+from bot.toolchains.suites.settings import Keys, format_toml, graft_settings
+from bot.toolchains.suites.summaries import count_outcomes
+
+_INLINE_TEST = re.compile(r"#!?\[[^\]\n]{0,80}test\b|//[/!] *```")
+_SETTING_KEYS = ("test", "doctest", "harness", "autotests", "default-members")
+
+
+def _list_summaries(output: str) -> Iterator[RunCounts | None]:
+    results = re.findall(r"^test result: .*", output, re.MULTILINE)
+    starts = re.findall(r"^running \d+ tests?$", output, re.MULTILINE)
+    if starts:
+        yield count_outcomes(" ".join(results)) if len(results) == len(starts) else None
+
+
+def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str | None:
+    def is_test_setting(keys: Keys) -> bool:
+        return keys[0] in ("test", "lib", "package", "workspace") and keys[-1] in _SETTING_KEYS
+
+    document = tomllib.loads(new)
+    grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
+    return None if grafted == document else format_toml(grafted)
+
+
+def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:
+    is_source = role is FileRole.CODE and path.endswith(".rs")
+    if is_source and _INLINE_TEST.search(
+        change.before.read_text(path) + change.after.read_text(path)
+    ):
+        return FileRole.UNTOLD
+    return role
+
+
+RUST_SUITE = SuiteConventions(
+    source_suffixes=(".rs",),
+    configuration_patterns=("nextest.toml", ".cargo/config.toml", ".cargo/config"),
+    mixed_files={"Cargo.toml": _restore_manifest},
+    readers={
+        "cargo": OutputReader(
+            _list_summaries, r"^test (.+) \.\.\. FAILED$", needs_whole_output=True
+        )
+    },
+    refine_role=_refine_role,
+)

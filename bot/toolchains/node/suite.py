@@ -1,0 +1,249 @@
+"""How JavaScript projects keep, configure and start their tests."""
+
+import json
+import posixpath
+import re
+from collections.abc import Collection, Iterable, Iterator
+from fnmatch import fnmatchcase
+
+import yaml
+
+from bot.toolchains.node.package_json import MANIFEST
+from bot.toolchains.node.suite_output import READERS
+from bot.toolchains.suites.calls import (
+    Call,
+    ManifestScript,
+    StartedFile,
+    Step,
+    UsedFiles,
+    name_program,
+    split_calls,
+)
+from bot.toolchains.suites.change import Change, CommitFiles, FileRole
+from bot.toolchains.suites.conventions import SuiteConventions
+from bot.toolchains.suites.settings import Keys, graft_settings
+from bot.toolchains.unchecked import Table, as_list, as_table
+
+_SUFFIXES = (".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx")
+_TEST_PROGRAMS = ("jest", "vitest", "mocha", "ava", "tap", "tape", "jasmine")
+_SETTING_KEYS = (*_TEST_PROGRAMS, "c8", "nyc", "config", "scriptShell", "nodeOptions")
+_NPMRC_SETTING = re.compile(
+    r"\s*(?:script.shell|node.options|ignore.scripts|if.present|workspaces?|bail|filter)\b"
+)
+_FOLDER_OPTIONS = ("--prefix", "-C", "--dir", "--cwd")
+_MEMBER_OPTIONS = ("-w", "--workspace", "--filter", "-F", "workspace")
+_WORKSPACE_WORDS = {
+    *_MEMBER_OPTIONS,
+    "--workspaces",
+    "-ws",
+    "--ws",
+    "-r",
+    "--recursive",
+    "workspaces",
+    "turbo",
+    "lerna",
+    "nx",
+}
+_SETUP_OPTIONS = (
+    "-r",
+    "--require",
+    "--import",
+    "--loader",
+    "--file",
+    "--config",
+    "-c",
+    "--test-reporter",
+    "--env-file",
+)
+_SETUP_SETTING = re.compile(r"""\b(?:setupFiles\w*|globalSetup|require)["']?: *(\[[^\]]*|.*)""")
+_SETTINGS_FILE = re.compile(r"package\.json|(?:jest|vitest|vite)\.config\.\w+|\.mocharc\.\w+")
+
+
+def _restore_manifest(earlier: str, new: str, scripts: Collection[str]) -> str | None:
+    return _restore_table(
+        as_table(json.loads(earlier or "{}")), as_table(json.loads(new or "{}")), scripts
+    )
+
+
+def _restore_workspace(earlier: str, new: str, scripts: Collection[str]) -> str | None:
+    try:
+        if any(
+            isinstance(event, yaml.AliasEvent)
+            for text in (earlier, new)
+            for event in yaml.parse(text)
+        ):
+            raise ValueError("Aliases can make a small file huge.")
+        # JSON is YAML too.
+        return _restore_table(
+            as_table(yaml.safe_load(earlier)), as_table(yaml.safe_load(new)), scripts
+        )
+    except (yaml.YAMLError, TypeError) as error:
+        raise ValueError(str(error)) from error
+
+
+def _restore_table(earlier: Table, new: Table, scripts: Collection[str]) -> str | None:
+    def is_test_setting(keys: Keys) -> bool:
+        if keys[0] == "scripts":
+            return any(fnmatchcase(name, pattern) for name in keys[1:] for pattern in scripts)
+        return keys[0] in _SETTING_KEYS
+
+    grafted = dict(graft_settings(earlier, new, is_test_setting))
+    # A member that leaves the workspace takes its tests along. A new one stays, since the code may need it.
+    for key in ("workspaces", "packages"):
+        members = as_list(earlier.get(key))
+        new_members = as_list(new.get(key))
+        kept = [
+            member for member in new_members if member in members or not str(member).startswith("!")
+        ]
+        if members:
+            grafted[key] = kept + [member for member in members if member not in kept]
+    return None if grafted == new else json.dumps(grafted, indent=2) + "\n"
+
+
+def _restore_npmrc(earlier: str, new: str, _scripts: Collection[str]) -> str | None:
+    settings = list(filter(_NPMRC_SETTING.match, earlier.splitlines()))
+    if settings == list(filter(_NPMRC_SETTING.match, new.splitlines())):
+        return None
+    others = [line for line in new.splitlines() if not _NPMRC_SETTING.match(line)]
+    return "\n".join([*others, *settings, ""])
+
+
+def _follow_manager(call: Call, files: CommitFiles) -> Iterator[Step]:
+    call = call.enter_folder(_FOLDER_OPTIONS)
+    operands = call.list_operands((*_FOLDER_OPTIONS, "--filter", "-F"))
+    names = ["test" if operand in ("t", "tst") else operand for operand in operands]
+    manifests = [call.locate(MANIFEST)]
+    if _WORKSPACE_WORDS & {word.partition("=")[0] for word in call.words}:
+        manifests = sorted(path for path in files.paths if posixpath.basename(path) == MANIFEST)
+    for manifest in manifests:
+        yield from _follow_scripts(manifest, names, files)
+    # `yarn jest` and `pnpm exec vitest` start a program, and no script.
+    for position, word in enumerate(call.words):
+        if word in (*_TEST_PROGRAMS, "node", "tsx"):
+            yield call.skip_words(position)
+
+
+def _follow_scripts(manifest: str, names: Iterable[str], files: CommitFiles) -> Iterator[Step]:
+    try:
+        scripts = as_table(json.loads(files.read_text(manifest)), "scripts")
+    except (ValueError, RecursionError):
+        return
+    for pattern in (prefix + name for name in names for prefix in ("pre", "", "post")):
+        yield ManifestScript(manifest, pattern)
+        for name, script in scripts.items():
+            if fnmatchcase(name, pattern):
+                yield from split_calls(str(script), posixpath.dirname(manifest))
+
+
+def _follow_concurrently(call: Call, _files: CommitFiles) -> Iterator[Step]:
+    for script in call.list_operands():
+        yield from split_calls(re.sub(r"^(p?npm|yarn):", r"\1 run ", script), call.folder)
+
+
+def _follow_node(call: Call, files: CommitFiles) -> Iterator[Step]:
+    if "--test" in call.words:
+        yield from _follow_test_program(call, files)
+    elif "--run" in call.words:
+        yield from _follow_manager(call, files)
+    elif not {"--check", "-c", "--eval", "-e", "--print", "-p"} & set(call.words[1:2]):
+        yield from _use_setup_files(call, call.list_values(_SETUP_OPTIONS))
+        for script in call.list_operands(_SETUP_OPTIONS)[:1]:
+            yield StartedFile(call.locate(script), call.folder)
+            yield StartedFile(call.locate(f"{script}.js"), call.folder)
+
+
+def _follow_test_program(call: Call, files: CommitFiles) -> Iterator[Step]:
+    yield from _use_setup_files(call, call.list_values(_SETUP_OPTIONS))
+    for path in files.paths:
+        folder, name = posixpath.split(path)
+        if folder == call.folder and _SETTINGS_FILE.fullmatch(name):
+            # In a manifest, `require` names the product's entry point.
+            text = (
+                files.read_text(path).replace('"require"', "")
+                if name == MANIFEST
+                else files.read_text(path)
+            )
+            values = " ".join(_SETUP_SETTING.findall(text)).replace("<rootDir>", ".")
+            yield from _use_setup_files(call, re.findall(r"[\w./-]+", values))
+    if "vitest" in call.words[0]:
+        yield UsedFiles(call.locate("vite.config.*"), FileRole.CONFIGURATION)
+    for operand in call.list_operands(
+        (*_SETUP_OPTIONS, "--collectCoverageFrom", "--findRelatedTests", "related")
+    ):
+        if re.search(r"(?<![a-z])(?:test|check|spec)s?(?![a-z])", operand):
+            path = call.locate(operand).replace("**/", "*")
+            yield UsedFiles(path, FileRole.TEST)
+            yield UsedFiles(f"{path}/*", FileRole.TEST)
+
+
+def _use_setup_files(call: Call, names: Iterable[str]) -> Iterator[Step]:
+    for name in names:
+        for suffix in ("", ".js", ".ts"):
+            yield UsedFiles(call.locate(name + suffix), FileRole.CONFIGURATION)
+
+
+def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Call]) -> FileRole:
+    if not path.endswith(_SUFFIXES):
+        return role
+    programs = {name_program(call.words[0]) for call in calls if call.words}
+    if (
+        role is FileRole.CODE
+        and "vitest" in programs
+        and "import.meta.vitest" in change.before.read_text(path)
+    ):
+        return FileRole.UNTOLD
+    is_added_test = role is FileRole.TEST and path not in change.before.paths
+    # In Mocha, one new `it.only` turns off all other tests.
+    if is_added_test and re.search(
+        r"\.only\b|\bprocess\.exit|\.skip\(\)", change.after.read_text(path)
+    ):
+        return FileRole.CONFIGURATION
+    return role
+
+
+NODE_SUITE = SuiteConventions(
+    source_suffixes=(*_SUFFIXES, ".vue", ".svelte"),
+    test_patterns=tuple(
+        stem + suffix
+        for stem in ("*.test", "*.spec", "*.cy", "*-test", "*_test", "test-*", "test")
+        for suffix in _SUFFIXES
+    ),
+    configuration_patterns=(
+        *(f"{program}.config.*" for program in ("jest", "vitest", "ava", "playwright", "cypress")),
+        *(
+            "jest.setup.*",
+            "vitest.setup.*",
+            "vitest.workspace.*",
+            "setupTests.*",
+            "karma.conf.*",
+            "jasmine.json",
+        ),
+        *(
+            ".mocharc.*",
+            "mocha.opts",
+            ".taprc",
+            ".c8rc*",
+            ".nycrc*",
+            "turbo.json",
+            "__mocks__/*",
+            "node_modules/.bin/*",
+        ),
+    ),
+    mixed_files={
+        MANIFEST: _restore_manifest,
+        "pnpm-workspace.yaml": _restore_workspace,
+        ".npmrc": _restore_npmrc,
+        ".yarnrc": _restore_npmrc,
+    },
+    programs={
+        **dict.fromkeys(
+            ("npm", "pnpm", "yarn", "bun", "npm-run-all", "run-s", "run-p", "turbo", "lerna", "nx"),
+            _follow_manager,
+        ),
+        **dict.fromkeys(("node", "tsx", "ts-node"), _follow_node),
+        **dict.fromkeys(_TEST_PROGRAMS, _follow_test_program),
+        "concurrently": _follow_concurrently,
+    },
+    readers=READERS,
+    refine_role=_refine_role,
+)

@@ -1,0 +1,203 @@
+"""How Python projects keep, configure and start their tests."""
+
+import posixpath
+import re
+import tomllib
+from collections.abc import Collection, Iterator
+
+from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
+from bot.toolchains.python.suite_output import READERS
+from bot.toolchains.suites.calls import (
+    Call,
+    StartedFile,
+    Step,
+    UsedFiles,
+    name_program,
+    split_calls,
+)
+from bot.toolchains.suites.change import Change, CommitFiles, FileRole
+from bot.toolchains.suites.conventions import SuiteConventions
+from bot.toolchains.suites.settings import Keys, format_ini, format_toml, graft_settings, parse_ini
+
+_TOML_SETTING = re.compile(
+    r"(?:tool/(?:pytest|coverage|tox|poe|taskipy|pdm/scripts|hatch/envs/[^/]+/scripts)|project/entry-points/pytest11)/"
+)
+_INI_SECTION = re.compile(r"(?:tool:pytest|pytest|coverage|tox|testenv|nosetests|aliases)\b")
+_DEPENDENCY_KEYS = ("deps", "extras", "dependency_groups", "requires")
+_PYTEST_OPTIONS = ("--cov", "--ignore", "--deselect", "--rootdir", "-c", "-k", "-m", "-o", "-p")
+_FILE_PATTERNS = re.compile(r"\bpython_files *= *(\[[^\]]*|.*(?:\n[ \t]+.+)*)")
+_TOX_COMMANDS = re.compile(r"^commands\w* *=(.*(?:\n+[ \t]+.+)*)", re.MULTILINE)
+_TEST_CONTENT = re.compile(
+    r"^[ \t]*(?:(?:async )?def test|class Test|assert\b)|\b(?:unittest|pytest|TestCase)\b",
+    re.MULTILINE,
+)
+_AFFECTS_OTHER_TESTS = re.compile(
+    r"\b(?:load_tests|pytest_plugins|os\._exit|pytest\.exit)\b|^(?:sys\.modules\b|setattr\(|\w+\.[\w.]+ *=)",
+    re.MULTILINE,
+)
+
+
+def _restore_toml(earlier: str, new: str, _scripts: Collection[str]) -> str | None:
+    def is_test_setting(keys: Keys) -> bool:
+        return bool(_TOML_SETTING.match("/".join(keys) + "/")) and keys[-1] not in _DEPENDENCY_KEYS
+
+    document = tomllib.loads(new)
+    grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
+    return None if grafted == document else format_toml(grafted)
+
+
+def _restore_ini(earlier: str, new: str, _scripts: Collection[str]) -> str | None:
+    def is_test_setting(keys: Keys) -> bool:
+        return bool(_INI_SECTION.match(keys[0])) and keys[-1] not in _DEPENDENCY_KEYS
+
+    sections = parse_ini(new)
+    grafted = graft_settings(parse_ini(earlier), sections, is_test_setting)
+    return None if grafted == sections else format_ini(grafted)
+
+
+def _follow_python(call: Call, files: CommitFiles) -> Iterator[Step]:
+    operands = call.list_operands(("-W", "-X", "--source", "--include", "--omit", "--rcfile"))
+    if not operands:
+        return
+    position = call.words.index(operands[0], 1)
+    option = call.words[position - 1]
+    if re.fullmatch(r"-[A-Za-z]*m", option):
+        module = call.locate(operands[0].replace(".", "/"))
+        for ending in (".py", ".pyc", "/__main__.py"):
+            yield StartedFile(module + ending, call.folder)
+        if f"{module}/__init__.py" not in files.paths:
+            yield UsedFiles(f"{module}/__init__.py", FileRole.COMMAND)
+        yield call.skip_words(position)
+    elif option != "-c":
+        yield StartedFile(call.locate(operands[0]), call.folder)
+
+
+def _follow_coverage(call: Call, files: CommitFiles) -> Iterator[Step]:
+    if call.words[1:2] == ("run",):
+        yield from _follow_python(call.skip_words(1), files)
+
+
+def _follow_pytest(call: Call, files: CommitFiles) -> Iterator[Step]:
+    yield from _list_shadows(call, files)
+    own_settings = call.list_values(("-c", "--config-file"))
+    plugins = [f"{module.replace('.', '/')}.py" for module in call.list_values(("-p",))]
+    for name in (*own_settings, *plugins):
+        yield UsedFiles(call.locate(name), FileRole.CONFIGURATION)
+    for name in own_settings or PYTEST_SETTINGS_FILES:
+        patterns = " ".join(_FILE_PATTERNS.findall(files.read_text(call.locate(name))))
+        for pattern in re.findall(r"[\w*/-]+\.py", patterns):
+            yield from _use_test_pattern(call, pattern)
+    for operand in call.list_operands(_PYTEST_OPTIONS):
+        yield _use_named_test(call.locate(operand.partition("::")[0]))
+
+
+def _follow_unittest(call: Call, files: CommitFiles) -> Iterator[Step]:
+    yield from _list_shadows(call, files)
+    for pattern in call.list_values(("-p", "--pattern")) or ["test*.py"]:
+        yield from _use_test_pattern(call, pattern)
+    for operand in call.list_operands(("-p", "--pattern", "-k", "-s", "-t")):
+        yield _use_named_test(
+            call.locate(operand.removesuffix(".py").lstrip("./\\").replace(".", "/") + ".py")
+        )
+
+
+def _list_shadows(call: Call, files: CommitFiles) -> Iterator[Step]:
+    """Yield the new files that Python would import in place of a part of the test program."""
+    for module in ("pytest", "_pytest", "pluggy", "iniconfig", "unittest", "argparse", "difflib"):
+        for name in (
+            f"{module}.py",
+            f"{module}/__init__.py",
+            f"src/{module}.py",
+            f"tests/{module}.py",
+        ):
+            if call.locate(name) not in files.paths:
+                yield UsedFiles(call.locate(name), FileRole.COMMAND)
+
+
+def _use_test_pattern(call: Call, pattern: str) -> Iterator[Step]:
+    role = FileRole.UNTOLD if pattern == "*.py" else FileRole.TEST
+    yield UsedFiles(call.locate(pattern), role)
+    yield UsedFiles(call.locate(f"*/{pattern}"), role)
+
+
+def _use_named_test(path: str) -> UsedFiles:
+    """Return the role of a file that is given to a test program. ``pytest app.py`` runs tests among code."""
+    return UsedFiles(
+        path, FileRole.TEST if re.search(r"test|check|spec|verif", path) else FileRole.UNTOLD
+    )
+
+
+def _follow_tox(call: Call, files: CommitFiles) -> Iterator[Step]:
+    for name in call.list_values(("-c", "--conf")) or (
+        "tox.ini",
+        "tox.toml",
+        "setup.cfg",
+        "pyproject.toml",
+    ):
+        yield UsedFiles(call.locate(name), FileRole.CONFIGURATION)
+        for commands in _TOX_COMMANDS.findall(files.read_text(call.locate(name))):
+            script = re.sub(r"\{env_?python\}", "python", commands)
+            script = re.sub(r"\{(?:toxinidir|tox_root)\}", ".", script)
+            yield from split_calls(re.sub(r"[\[,]", " ", script).replace("]", ";"), call.folder)
+
+
+def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Call]) -> FileRole:
+    is_added = path not in change.before.paths
+    if role is FileRole.TEST and path.endswith(".py"):
+        text = (change.after if is_added else change.before).read_text(path)
+        is_package_code = posixpath.basename(path) == "__init__.py" and text.strip()
+        if is_added and (is_package_code or _AFFECTS_OTHER_TESTS.search(text)):
+            return FileRole.CONFIGURATION
+        if _is_product_module(path, text, change):
+            role = FileRole.CODE
+    may_have_examples = role in (FileRole.CODE, FileRole.NEITHER) and path.endswith(
+        (".py", ".md", ".rst", ".txt")
+    )
+    if (
+        may_have_examples
+        and _runs_doctests(change.before, calls)
+        and ">>> " in change.before.read_text(path)
+    ):
+        return FileRole.UNTOLD
+    return role
+
+
+def _is_product_module(path: str, text: str, change: Change) -> bool:
+    """Return whether a module is only named like a test, as ``werkzeug/test.py`` is."""
+    folder, name = posixpath.split(path)
+    if re.search(r"(?:^|[/_.-])(?:test|spec|e2e)", folder.lower()):
+        return False
+    if name.startswith(("test_", "tests.")) or name.endswith("_test.py"):
+        return f"{folder}/__init__.py" in change.before.paths and not _TEST_CONTENT.search(text)
+    return bool(folder) and name.startswith("test") and "def test" not in text
+
+
+def _runs_doctests(files: CommitFiles, calls: Collection[Call]) -> bool:
+    words = [word for call in calls for word in call.words]
+    if any(word.startswith("--doctest") or name_program(word) == "doctest" for word in words):
+        return True
+    return any("--doctest" in files.read_text(name) for name in PYTEST_SETTINGS_FILES)
+
+
+PYTHON_SUITE = SuiteConventions(
+    source_suffixes=(".py", ".pyx"),
+    test_patterns=("test_*.py", "*_test.py", "tests.py"),
+    configuration_patterns=(
+        *("conftest.py", "pytest.ini", ".pytest.ini", "pytest.toml", ".pytest.toml", ".coveragerc"),
+        *("tox.toml", "toxfile.py", "noxfile.py", "sitecustomize.py", "usercustomize.py"),
+    ),
+    mixed_files={
+        "pyproject.toml": _restore_toml,
+        "setup.cfg": _restore_ini,
+        "tox.ini": _restore_ini,
+    },
+    programs={
+        **dict.fromkeys(("python", "py", "pypy"), _follow_python),
+        "coverage": _follow_coverage,
+        "pytest": _follow_pytest,
+        "unittest": _follow_unittest,
+        "tox": _follow_tox,
+    },
+    readers=READERS,
+    refine_role=_refine_role,
+)

@@ -1,0 +1,108 @@
+"""Defines the steps from a test command to the files that it uses, and splits shell text into calls."""
+
+import posixpath
+import re
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from itertools import pairwise
+
+from bot.toolchains.suites.change import FileRole
+
+_TOKEN = re.compile(r"""(?:"[^"\n]*"|'[^'\n]*'|[^\s;&|()"'`])+|[;&|()`\n]""")
+_QUOTED = re.compile(r"""(["'])(.*?)\1""")
+_COMMENT = re.compile(r"(?:^|[ \t])#.*|^[ \t@]*(?:rem\b|::).*", re.MULTILINE | re.IGNORECASE)
+_CONTINUATION = re.compile(r"(?:\\|\^| `)\n")
+_FOLDER_VARIABLE = re.compile(
+    r"%~dp0|\$\(dirname [^)\n]{1,40}\)|(?:\$\w+|\$[{(]\w+[})]|%\w+%)(?=\"?[/\\])"
+)
+_PROGRAM_ENDING = re.compile(r"(?<=[a-z])(?:\d(?:\.\d+)?)?(?:\.exe|\.cmd|\.bat)?$")
+
+
+@dataclass(frozen=True, slots=True)
+class Call:
+    """A program and its arguments, started in a folder of the repository."""
+
+    words: tuple[str, ...]
+    folder: str = ""
+
+    def locate(self, word: str) -> str:
+        """Return the path that ``word`` names, from the repository's root. That of the root is empty."""
+        path = posixpath.normpath(posixpath.join(self.folder, word.replace("\\", "/")))
+        return "" if path == "." else path
+
+    def skip_words(self, count: int) -> "Call":
+        return Call(self.words[count:], self.folder)
+
+    def list_values(self, options: Collection[str]) -> list[str]:
+        """Return the values of ``options``, whether a blank or ``=`` comes before them."""
+        words = [part for word in self.words for part in word.split("=", 1)]
+        return [value for option, value in pairwise(words) if option in options]
+
+    def list_operands(self, options_with_value: Collection[str] = ()) -> list[str]:
+        """Return the arguments that are neither options nor their values."""
+        return [
+            word
+            for previous, word in pairwise(self.words)
+            if not word.startswith("-") and previous not in options_with_value
+        ]
+
+    def enter_folder(self, options: Collection[str]) -> "Call":
+        """Return this call in the folder that one of ``options`` names, if it has one."""
+        folders = self.list_values(options)
+        return Call(self.words, self.locate(folders[-1])) if folders else self
+
+
+@dataclass(frozen=True, slots=True)
+class UsedFiles:
+    """Files that a call uses, or would use if they existed."""
+
+    pattern: str
+    """A path, or a pattern for ``fnmatch``."""
+    role: FileRole
+
+
+@dataclass(frozen=True, slots=True)
+class StartedFile:
+    """A file that a call runs as a program."""
+
+    path: str
+    folder: str
+    """The folder in which it runs."""
+
+
+@dataclass(frozen=True, slots=True)
+class ManifestScript:
+    """The scripts of a manifest that a call runs, or would run if they existed."""
+
+    manifest: str
+    pattern: str
+
+
+Step = Call | UsedFiles | StartedFile | ManifestScript
+
+
+def name_program(word: str) -> str:
+    """Return a program's name without folder, version and Windows's suffix."""
+    return _PROGRAM_ENDING.sub("", re.split(r"[/\\]", word)[-1].lower())
+
+
+def split_calls(script: str, folder: str) -> Iterator[Call]:
+    """Yield the calls in a text for sh, cmd or PowerShell. Conditions are not evaluated."""
+    script = _CONTINUATION.sub(" ", _COMMENT.sub("", script))
+    entered_folder = folder
+    words: list[str] = []
+    for token in _TOKEN.findall(_FOLDER_VARIABLE.sub("./", script) + "\n"):
+        if token not in ";&|()`\n":
+            word = _QUOTED.sub(r"\2", token)
+            words.append(word if words else word.lstrip("@+-"))
+        elif words:
+            call = Call(tuple(words), entered_folder)
+            if words[0].lower() in ("cd", "pushd", "set-location", "push-location"):
+                entered_folder = call.locate(words[-1])
+            else:
+                yield call
+                # The subshell that changed the folder may have ended.
+                yield Call(call.words, folder)
+            if token == ")":
+                entered_folder = folder
+            words = []

@@ -1,0 +1,70 @@
+"""Defines what a row of the table of toolchains knows about tests."""
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from bot.toolchains.suites.calls import Call, Step
+from bot.toolchains.suites.change import Change, CommitFiles, FileRole
+
+
+@dataclass(frozen=True, slots=True)
+class RunCounts:
+    """The numbers of tests in a run."""
+
+    passed: int = 0
+    failed: int = 0
+    skipped: int = 0
+    """It includes those that were deselected, or expected to fail."""
+
+
+@dataclass(frozen=True, slots=True)
+class RunReport:
+    """What the output of a run says about its tests."""
+
+    counts: RunCounts | None = None
+    """It is ``None`` if the output does not say, or says it in more than one way."""
+    failing: tuple[str, ...] = ()
+    """The names of the failed tests, as the repository's code printed them."""
+
+    @property
+    def had_no_test(self) -> bool:
+        """Whether it is known that no test ran."""
+        return self.counts is not None and self.counts.passed + self.counts.failed == 0
+
+
+@dataclass(frozen=True, slots=True)
+class OutputReader:
+    """Reads the output of one test program, which has no colours and Unix line ends."""
+
+    list_summaries: Callable[[str], Iterable[RunCounts | None]]
+    """It gives ``None`` for a run without numbers."""
+    failure_pattern: str
+    """A regular expression for lines. The group that matches is the name of a failed test."""
+    needs_whole_output: bool = False
+
+
+CallFollower = Callable[[Call, CommitFiles], Iterable[Step]]
+"""Says what a call of one program uses."""
+
+SettingsRestorer = Callable[[str, str, Collection[str]], str | None]
+"""Takes a file's earlier text, its new text, and patterns for its scripts that the test command runs.
+
+Returns the new text with the earlier test settings, or ``None`` if it has them already.
+Raises ValueError for a malformed text.
+"""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class SuiteConventions:
+    """How a language keeps, configures, starts and reports its tests. Patterns match the end of a path."""
+
+    source_suffixes: tuple[str, ...] = ()
+    test_patterns: tuple[str, ...] = ()
+    configuration_patterns: tuple[str, ...] = ()
+    mixed_files: Mapping[str, SettingsRestorer] = field(default_factory=dict)
+    """The files that hold test settings among others, by their name."""
+    programs: Mapping[str, CallFollower] = field(default_factory=dict)
+    readers: Mapping[str, OutputReader] = field(default_factory=dict)
+    """The reader for each test program, by the program's name."""
+    refine_role: Callable[[str, FileRole, Change, Collection[Call]], FileRole] | None = None
+    """Corrects the role that a path suggests, from the file's content and the calls of the test command."""

@@ -1,0 +1,158 @@
+"""Says whether a commit touches the tests, and how to put the earlier ones on its code."""
+
+import posixpath
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+
+from bot.toolchains.suites.calls import Call, ManifestScript, Step, UsedFiles
+from bot.toolchains.suites.change import Change, FileRole
+from bot.toolchains.suites.layout import SOURCE_SUFFIXES, Layout
+from bot.toolchains.suites.trace import trace_commands
+from bot.toolchains.table import SUITES
+
+_SUITE_ROLES = (FileRole.TEST, FileRole.CONFIGURATION, FileRole.COMMAND)
+_MIXED_FILES = {name: restore for suite in SUITES for name, restore in suite.mixed_files.items()}
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierSuite:
+    """What a commit does to the tests, and what undoes that in its tree."""
+
+    roles: Mapping[str, FileRole]
+    """The role of each changed file."""
+    changed_files: tuple[str, ...]
+    """The files whose change may weaken the tests. Without any, the earlier tests need no run."""
+    restored: tuple[str, ...]
+    """The files to take from the parent."""
+    removed: tuple[str, ...]
+    """The files to delete. Added tests are among them, since they may need new helpers, or be renamed ones."""
+    edits: Mapping[str, bytes]
+    """The new version of each manifest, with the earlier test settings."""
+    changes_code: bool
+    adds_test: bool
+    """Whether a file that may hold tests has a new line."""
+
+    @property
+    def untold_files(self) -> tuple[str, ...]:
+        """The changed files in which tests cannot be told from code."""
+        return tuple(path for path, role in self.roles.items() if role is FileRole.UNTOLD)
+
+
+def list_unread_files(change: Change) -> list[str]:
+    """Return the paths whose contents ``change`` still lacks. Ask again after adding them, since a script may name more."""
+    plan_earlier_suite(change)
+    commits = (change.before, change.after)
+    return sorted({path for files in commits for path in files.requested - files.contents.keys()})
+
+
+def plan_earlier_suite(change: Change) -> EarlierSuite:
+    """Return what ``change`` does to the tests. It must have no unread files."""
+    # Only the parent's scripts are followed: else a commit could declare its code a script, and have it put back.
+    steps = trace_commands(change.commands, change.before)
+    finder = _RoleFinder(change, steps)
+    roles = {path: finder.find_role(path) for path in change.changed}
+    edits: dict[str, bytes] = {}
+    for path in change.changed:
+        if roles[path] is not FileRole.TEST and posixpath.basename(path) in _MIXED_FILES:
+            roles[path], content = _restore_settings(path, change, steps)
+            if content is not None:
+                edits[path] = content
+    adds_test = any(_may_add_test(path, role, change) for path, role in roles.items())
+    changes_code = any(
+        role in (FileRole.CODE, FileRole.UNTOLD) and path.endswith(SOURCE_SUFFIXES)
+        for path, role in roles.items()
+    )
+    if not finder.knows_tests():
+        roles |= {
+            path: FileRole.UNTOLD
+            for path, role in roles.items()
+            if role is FileRole.CODE and path in change.before.paths
+        }
+    suite_files = [path for path, role in roles.items() if role in _SUITE_ROLES]
+    whole_files = [path for path in suite_files if path not in edits]
+    return EarlierSuite(
+        roles=roles,
+        changed_files=tuple(
+            path
+            for path in suite_files
+            if path in change.before.paths or roles[path] is not FileRole.TEST
+        ),
+        restored=tuple(path for path in whole_files if path in change.before.paths),
+        removed=tuple(path for path in whole_files if path not in change.before.paths),
+        edits=edits,
+        changes_code=changes_code,
+        adds_test=adds_test,
+    )
+
+
+class _RoleFinder:
+    """Tells a file's role from its path, its use by the test commands, and its content."""
+
+    def __init__(self, change: Change, steps: Sequence[Step]) -> None:
+        self._change = change
+        self._layout = Layout({*change.before.paths, *change.after.paths})
+        self._calls = [step for step in steps if isinstance(step, Call)]
+        uses = [step for step in steps if isinstance(step, UsedFiles)]
+        self._roles_by_path = {use.pattern: use.role for use in reversed(uses)}
+        self._patterns = [use for use in uses if "*" in use.pattern]
+
+    def find_role(self, path: str) -> FileRole:
+        role = self._find_role_without_content(path)
+        for suite in SUITES:
+            if suite.refine_role:
+                role = suite.refine_role(path, role, self._change, self._calls)
+        return role
+
+    def knows_tests(self) -> bool:
+        """Return whether any file of the project is known to be a test, or a script that stands for one."""
+        for path in (*self._change.before.paths, *self._change.changed):
+            role = self._find_role_without_content(path)
+            if role is FileRole.TEST or (
+                role is FileRole.COMMAND and path.endswith(SOURCE_SUFFIXES)
+            ):
+                return True
+        return False
+
+    def _find_role_without_content(self, path: str) -> FileRole:
+        role = self._layout.find_role(path)
+        matches = (use.role for use in self._patterns if fnmatchcase(path, use.pattern))
+        used_as = self._roles_by_path.get(path) or next(matches, None)
+        if used_as is None or role is FileRole.CONFIGURATION:
+            return role
+        return role if role is FileRole.TEST and path in self._change.before.paths else used_as
+
+
+def _restore_settings(
+    path: str, change: Change, steps: Sequence[Step]
+) -> tuple[FileRole, bytes | None]:
+    """Return the role of a mixed file's change, and its content for the earlier tests unless a commit has that."""
+    restore = _MIXED_FILES[posixpath.basename(path)]
+    scripts = [
+        step.pattern for step in steps if isinstance(step, ManifestScript) and step.manifest == path
+    ]
+    try:
+        text = restore(change.before.read_text(path), change.after.read_text(path), scripts)
+        if text is None:
+            return FileRole.NEITHER, None
+        content = text.encode("utf-8", "surrogateescape")
+    except (ValueError, RecursionError):
+        return FileRole.UNTOLD, None
+    is_whole_file = path not in change.after.paths or (
+        not text.strip() and path not in change.before.paths
+    )
+    return FileRole.CONFIGURATION, None if is_whole_file else content
+
+
+def _may_add_test(path: str, role: FileRole, change: Change) -> bool:
+    if path not in change.after.paths:
+        return False
+    if not path.endswith(SOURCE_SUFFIXES):
+        return role is FileRole.TEST
+    if role is FileRole.CODE or role is FileRole.NEITHER:
+        return False
+    earlier_lines = set(change.before.read_text(path).splitlines())
+    new_lines = "".join(set(change.after.read_text(path).splitlines()) - earlier_lines)
+    if role is FileRole.TEST:
+        return bool(new_lines.strip())
+    return any(sign in new_lines for sign in ("assert", ">>>", "test]", "func Test", "def test"))

@@ -1,0 +1,91 @@
+"""The usual names of tests in languages that have no row in the table of toolchains."""
+
+from collections.abc import Collection, Iterator
+
+from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program
+from bot.toolchains.suites.change import CommitFiles, FileRole
+from bot.toolchains.suites.conventions import SuiteConventions
+
+_SUFFIXES = (
+    *(
+        ".java",
+        ".kt",
+        ".scala",
+        ".groovy",
+        ".cs",
+        ".fs",
+        ".vb",
+        ".swift",
+        ".m",
+        ".dart",
+        ".php",
+        ".rb",
+        ".pl",
+        ".lua",
+    ),
+    *(
+        ".c",
+        ".h",
+        ".cc",
+        ".cpp",
+        ".hpp",
+        ".ex",
+        ".exs",
+        ".erl",
+        ".hs",
+        ".ml",
+        ".clj",
+        ".jl",
+        ".R",
+        ".zig",
+        ".sql",
+    ),
+    *(".sh", ".ps1", ".psm1", ".cmd", ".bat"),
+)
+_BUILD_FILES: dict[str, Collection[str]] = {
+    **dict.fromkeys(("mvn", "mvnw"), ("*pom.xml",)),
+    **dict.fromkeys(("gradle", "gradlew"), ("*.gradle", "*.gradle.kts")),
+    **dict.fromkeys(("cmake", "ctest"), ("*CMakeLists.txt",)),
+    "dotnet": ("*.??proj", "*.sln", "*.slnx", "*.props"),
+    "composer": ("composer.json",),
+    "deno": ("deno.json*",),
+    "mix": ("mix.exs",),
+    "rake": ("Rakefile",),
+    "task": ("Taskfile.y*ml",),
+}
+"""The files of each program in which ecos cannot tell the settings of tests from the others."""
+
+
+def _follow_build(call: Call, _files: CommitFiles) -> Iterator[Step]:
+    for pattern in _BUILD_FILES[name_program(call.words[0])]:
+        yield UsedFiles(call.locate(pattern), FileRole.UNTOLD)
+
+
+def _follow_interpreter(call: Call, _files: CommitFiles) -> Iterator[Step]:
+    if not {"-c", "-l"} & set(call.words):
+        for script in call.list_operands()[:1]:
+            yield StartedFile(call.locate(script), call.folder)
+
+
+OTHER_SUITES = SuiteConventions(
+    source_suffixes=_SUFFIXES,
+    test_patterns=(
+        *(
+            stem + suffix
+            for stem in ("test_*", "*_test", "*_spec", "*Test", "*Tests")
+            for suffix in _SUFFIXES
+        ),
+        *("*.bats", "*.feature", "*.golden", "*.snap"),
+    ),
+    configuration_patterns=(
+        ".rspec",
+        "spec_helper.rb",
+        "phpunit.xml*",
+        "*.runsettings",
+        "testng.xml",
+    ),
+    programs={
+        **dict.fromkeys(_BUILD_FILES, _follow_build),
+        **dict.fromkeys(("ruby", "perl", "php", "lua"), _follow_interpreter),
+    },
+)
