@@ -13,6 +13,9 @@ from bot.features.runs import (
     rules,
     texts,
 )
+from bot.features.runs.plan_review import facts as plan_review_facts
+from bot.features.runs.plan_review import rules as plan_review_rules
+from bot.features.runs.plan_review.watcher import LostPlanReviewWatcher
 from bot.features.runs.push_watcher import PushWatcher
 from bot.features.runs.readings import facts as reading_facts
 from bot.features.runs.readings import review_facts, review_rules
@@ -24,6 +27,7 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
@@ -38,6 +42,7 @@ AGENT_RUNS_FEATURE = Feature(
         *push_facts.FOLDS,
         reading_facts.FOLD,
         *review_facts.FOLDS,
+        *plan_review_facts.FOLDS,
         requests.FOLD,
     ),
     tables=(
@@ -52,6 +57,7 @@ AGENT_RUNS_FEATURE = Feature(
         MERGE_TEST_OFFERS,
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
+        PLAN_REVIEWS,
     ),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=(
@@ -63,6 +69,7 @@ AGENT_RUNS_FEATURE = Feature(
         *push_facts.LOG_DESCRIPTIONS,
         *reading_facts.LOG_DESCRIPTIONS,
         *review_facts.LOG_DESCRIPTIONS,
+        *plan_review_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,
@@ -73,6 +80,7 @@ AGENT_RUNS_FEATURE = Feature(
         push_rules.decide_push,
         reading_facts.decide_reading,
         review_rules.decide_review_call,
+        plan_review_rules.decide_plan_review,
     ),
     decision_inputs=(
         rules.NEEDS,
@@ -82,6 +90,7 @@ AGENT_RUNS_FEATURE = Feature(
         push_rules.NEEDS,
         reading_facts.NEEDS,
         review_rules.NEEDS,
+        plan_review_rules.NEEDS,
     ),
-    workers=(LostAttemptWatcher, LostReadingWatcher, PushWatcher),
+    workers=(LostAttemptWatcher, LostReadingWatcher, LostPlanReviewWatcher, PushWatcher),
 )

@@ -63,8 +63,10 @@ class ProfileBudget:
 
     @property
     def running_reviews(self) -> list[ReviewBooking]:
-        """The reviews that this profile does now, for attempts of any profile."""
-        reviews = (booking.review for booking in list_running_bookings(self.state))
+        """The reviews that this profile does now, for a plan or for attempts of any profile."""
+        reviews = [booking.review for booking in list_running_bookings(self.state)]
+        if self.account.plan_review:
+            reviews.append(self.account.plan_review.review)
         return [review for review in reviews if review and review.profile == self.profile]
 
     @property
@@ -102,6 +104,10 @@ class ProfileBudget:
     def _find_reached_daily_limit(self) -> TurnCause | None:
         if not self.has_attempts_left_today:
             return TurnCause.DAILY_ATTEMPTS
+        return self.find_spent_daily_limit()
+
+    def find_spent_daily_limit(self) -> TurnCause | None:
+        """Return the daily limit on time or money that leaves too little to start an agent, or None."""
         divisor = MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.is_busy else MIN_ALLOWANCE_DIVISOR
         for limit_name in ("minutes", "dollars"):
             if (remaining := self._compute_remaining_today(limit_name, None)) is not None:
@@ -265,6 +271,8 @@ class ProfileBudget:
         today = get_usage_today(self.account, self.now)
         if reading := self.account.reading:
             today += Usage(time=reading.most_time, cost=reading.most_cost or reading.cost or 0)
+        if plan_review := self.account.plan_review:
+            today += plan_review.review.reservation
         for booking in list_running_bookings(self.state):
             if own_booking is None or booking.token != own_booking.token:
                 today += self._compute_reservation(booking)
@@ -273,12 +281,7 @@ class ProfileBudget:
     def _compute_reservation(self, booking: AttemptBooking) -> Usage:
         """Return what a running attempt of any profile, with its review, reserves of this profile's day."""
         review = booking.review
-        for_review = Usage()
-        if review and review.profile == self.profile:
-            for_review = Usage(
-                time=max(review.most_time, review.time),
-                cost=max(review.most_cost or 0, review.cost or 0),
-            )
+        for_review = review.reservation if review and review.profile == self.profile else Usage()
         if booking not in self.account.running:
             return for_review
         # The author rests during the review, which can so use what the attempt has reserved.

@@ -44,6 +44,8 @@ class Usage:
     """The part of ``time`` that reviews have used."""
     review_cost: int = 0
     """The part of ``cost`` that reviews have used."""
+    assumed_review_cost: int = 0
+    """The part of ``review_cost`` that was charged since a reviewer reported no cost."""
 
     def __add__(self, other: "Usage") -> "Usage":
         return Usage(
@@ -53,6 +55,7 @@ class Usage:
             self.cost + other.cost,
             self.review_time + other.review_time,
             self.review_cost + other.review_cost,
+            self.assumed_review_cost + other.assumed_review_cost,
         )
 
 
@@ -68,12 +71,18 @@ class ReviewCharge:
     @property
     def usage(self) -> Usage:
         cost = self.cost or 0
-        return Usage(time=self.time, cost=cost, review_time=self.time, review_cost=cost)
+        return Usage(
+            time=self.time,
+            cost=cost,
+            review_time=self.time,
+            review_cost=cost,
+            assumed_review_cost=cost if self.estimated else 0,
+        )
 
 
 @dataclass(frozen=True, slots=True)
 class ReviewBooking:
-    """The running review of an attempt's work by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
+    """A running review by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
 
     name: str
     profile: str
@@ -82,6 +91,27 @@ class ReviewBooking:
     most_cost: int | None
     time: int = 0
     cost: int | None = None
+
+    @property
+    def usage(self) -> Usage:
+        """What the review has used so far."""
+        return ReviewCharge(self.profile, self.time, self.cost).usage
+
+    @property
+    def reservation(self) -> Usage:
+        """What the review takes of the daily limits until it is charged."""
+        return Usage(
+            time=max(self.most_time, self.time), cost=max(self.most_cost or 0, self.cost or 0)
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class PlanReviewBooking:
+    """The running review of ``plan``, which a runner of the profile ``author`` has begun."""
+
+    plan: IssueId
+    author: str
+    review: ReviewBooking
 
 
 @dataclass(frozen=True, slots=True)
@@ -290,6 +320,7 @@ class ProfileAccount:
     opened: int = 0
     """How many pull requests the profile has ever opened."""
     reading: ReadingBooking | None = None
+    plan_review: PlanReviewBooking | None = None
 
 
 def _update_account_after_transfer(
@@ -367,3 +398,9 @@ def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:
     Setting the clock back does not reset the usage.
     """
     return account.today if account.day >= now // DAY else Usage()
+
+
+def add_usage_today(account: ProfileAccount, use: Usage, now: Instant) -> ProfileAccount:
+    return replace(
+        account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use
+    )

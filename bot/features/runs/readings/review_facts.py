@@ -10,13 +10,13 @@ from bot.state.feature_tables.attempts import (
     AttemptBooking,
     LimitSettings,
     ReviewCharge,
+    add_usage_today,
     find_booking,
     get_profile_account,
-    get_usage_today,
 )
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
-from bot.vocabulary import DAY, Index, Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId
 
 
 @kind("review-start-called")
@@ -89,10 +89,7 @@ def _fold_review_charged(branch: State, fact: ReviewCharged, index: Index, now: 
                 earlier_cost=booking.largest_allowance,
             )
         _store_booking(branch, fact.profile, replace(booking, review=None), index)
-    account = get_profile_account(charge.profile, branch)
-    account = replace(
-        account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use
-    )
+    account = add_usage_today(get_profile_account(charge.profile, branch), use, now)
     PROFILE_ACCOUNTS.put(branch, charge.profile, account, index)
     if run := AGENT_RUNS.of(branch).get(fact.item):
         attempts = tuple(

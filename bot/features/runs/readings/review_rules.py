@@ -113,21 +113,28 @@ def _decide_use(call: ReviewUseCalled, situation: Situation) -> tuple[Fact, ...]
         booking.review, seen=situation.now, time=max(call.time, booking.review.time), cost=call.cost
     )
     if call.has_ended:
-        return (ReviewCharged(booking.item, call.profile, call.token, _build_charge(review)),)
+        return (ReviewCharged(booking.item, call.profile, call.token, build_review_charge(review)),)
     return (ReviewBooked(booking.item, call.profile, replace(booking, review=review)),)
 
 
 def charge_lost_review(profile: str, booking: AttemptBooking, now: Instant) -> tuple[Fact, ...]:
-    """Return the fact that ends the review of ``booking``, if it has one, with the most time that it can have used."""
+    """Return the fact that ends the review of ``booking``, if it has one."""
     if (review := booking.review) is None:
         return ()
+    return (
+        ReviewCharged(booking.item, profile, booking.token, build_lost_review_charge(review, now)),
+    )
+
+
+def build_lost_review_charge(review: ReviewBooking, now: Instant) -> ReviewCharge:
+    """Return the charge for a review whose end was never reported, with the most time that it can have used."""
     if review.time:
         unlogged_time = min(now - review.seen, LOG_INTERVAL, review.most_time - review.time)
         review = replace(review, time=review.time + max(0, unlogged_time))
-    return (ReviewCharged(booking.item, profile, booking.token, _build_charge(review)),)
+    return build_review_charge(review)
 
 
-def _build_charge(review: ReviewBooking) -> ReviewCharge:
+def build_review_charge(review: ReviewBooking) -> ReviewCharge:
     # As in an attempt, an agent that ran and reported no cost is charged its allowance.
     if review.cost is None and review.time and review.most_cost is not None:
         return ReviewCharge(review.profile, review.time, review.most_cost, estimated=True)

@@ -1,0 +1,72 @@
+"""Says whether a joint run is complete, and at which commits. Pure."""
+
+from bot.features.runs.limits import has_running_attempt
+from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.pulls import find_pull_cause
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_run_members
+from bot.state.feature_tables.plan_reviews import PlanReview, PullHeads
+from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.model import State
+from bot.vocabulary import IssueId, ItemState
+from bot.work.plan import find_contained_work
+from bot.work.reasons import Status
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
+
+_CAUSES_OF_CHANGE = (TurnCause.BLOCKED, TurnCause.DROPPED_WORK, TurnCause.MERGING)
+"""The turns at a pull request after which it has another head, or is merged."""
+
+
+def list_open_heads(plan: IssueId, state: State) -> PullHeads:
+    """List the open pull requests of the joint run. The head of one that ecos has not read yet is empty."""
+    pulls = {find_joined_pull(issue, state) for issue in list_run_members(plan, state)}
+    return tuple(
+        (pull, state.heads.get(pull, ""))
+        for pull in sorted(filter(None, pulls))
+        if not has_state(pull, ItemState.MERGED, state)
+    )
+
+
+def is_run_complete(plan: IssueId, work: WorkModel) -> bool:
+    """Return whether agents have done all of the plan that is theirs."""
+    state = work.state
+    if any(has_running_attempt(issue, state) for issue in list_run_members(plan, state)):
+        return False
+    return not any(_awaits_agent(item, work) for item in find_contained_work(plan, work))
+
+
+def _awaits_agent(item: IssueId, work: WorkModel) -> bool:
+    state = work.state
+    if not is_open_issue_in_served_repo(item, state) or work.find_open_child_work_items(item):
+        return False
+    if find_joined_pull(item, state) or find_unconfirmed_no_change(item, state):
+        return False
+    if work.get_status(item) is Status.IN_REVIEW:  # It has a pull request outside the run.
+        return False
+    is_asked_for = item in AGENT_RUNS.of(state) or item in RUN_REQUESTS.of(state)
+    return is_asked_for or not lacks_required_label(item, state)
+
+
+def is_about_to_change(pull: IssueId, work: WorkModel, *, waits_for_checks: bool) -> bool:
+    """Return whether a repair, a revert or a merge would soon make a review of ``pull`` useless."""
+    cause = find_pull_cause(pull, work)
+    return cause in _CAUSES_OF_CHANGE or (waits_for_checks and cause is TurnCause.CHECKS_PENDING)
+
+
+def is_outdated(plan: IssueId, review: PlanReview, state: State) -> bool:
+    """Return whether work was pushed or rejected since ``review`` began. A merge and a moved pin do not count."""
+    reviewed = dict(review.heads)
+    if any(has_state(pull, ItemState.CLOSED, state) for pull in reviewed):
+        return True
+    for pull in {*reviewed, *dict(list_open_heads(plan, state))}:
+        has_unread_push = BRANCH_READINGS.of(state).get(pull) == BranchReading()
+        if pull not in reviewed or has_unread_push:
+            return True
+        head = state.heads.get(pull, reviewed[pull])
+        result = find_commit_result(pull, head, state)
+        if reviewed[pull] not in (head, result and result.moved_from):
+            return True
+    return False

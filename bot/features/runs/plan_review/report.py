@@ -1,0 +1,101 @@
+"""Describes the review of a plan for the terminal and the dashboard. Pure."""
+
+from typing import Literal
+
+import msgspec
+
+from bot.features.runs.plan_review.completion import is_outdated
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
+from bot.record.proof import ReviewFinding
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_show_code
+from bot.text.markdown.strip import strip_markdown
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import IssueId, Language, RepoId
+
+TEXTS = MessageTemplates(__file__)
+PlanReviewStatus = Literal["running", "nothing-found", "worth-a-look", "not-reviewed"]
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewedHead:
+    pull_request: str
+    commit: str
+
+
+@dataclass(frozen=True, slots=True)
+class PlanReviewReport:
+    """What a reader is told about the review of a plan."""
+
+    profile: str
+    status: PlanReviewStatus
+    is_outdated: bool
+    words: str
+    """Sentences of ecos in plain text: the status with its reason, and what the review does not cover."""
+    findings: tuple[ReviewFinding, ...]
+    """A model's words. A place begins with the name of its repository."""
+    heads: tuple[ReviewedHead, ...]
+    seconds: float
+    """The time of all reviews of the plan."""
+    dollars: float | None
+    """Their cost, if any was reported or assumed."""
+
+
+def describe_plan_review(
+    plan: IssueId, audience: Audience, language: Language
+) -> PlanReviewReport | None:
+    """Describe the newest review of ``plan``, or return None if it has none that the audience may see."""
+    state = audience.state
+    review = PLAN_REVIEWS.of(state).get(plan)
+    # The findings may quote any repository that the reviewer got.
+    if review is None or not all(_may_read_code(repo, audience) for repo in review.repos):
+        return None
+    stored = audience.words(review.findings) if review.findings else "[]"
+    if stored is None:
+        return None
+    findings = msgspec.json.decode(stored, type=tuple[ReviewFinding, ...])
+    visible = {
+        pull: head
+        for pull, head in review.heads
+        if pull in state.items and audience.can_see_item(pull)
+    }
+    left_out = [
+        str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos
+    ]
+    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state)
+    words = TEXTS[language].plan_review(
+        profile=review.profile,
+        stage=review.stage.value,
+        count=len(findings),
+        outdated=has_changed,
+        left_out=", ".join(left_out),
+    )
+    return PlanReviewReport(
+        profile=review.profile,
+        status=_get_status(review),
+        is_outdated=has_changed,
+        words=strip_markdown(words),
+        findings=findings,
+        heads=tuple(
+            ReviewedHead(str(get_issue_ref(state, pull)), head)
+            for pull, head in visible.items()
+            if pull.repo in review.repos
+        ),
+        seconds=review.total.time / 1000,
+        dollars=review.total.cost / MICROS_PER_DOLLAR or None,
+    )
+
+
+def _may_read_code(repo: RepoId, audience: Audience) -> bool:
+    if audience.where is not None:
+        return may_show_code(audience.state, repo, audience.where.id)
+    return repo in audience.state.repositories and audience.can_name_repo(repo)
+
+
+def _get_status(review: PlanReview) -> PlanReviewStatus:
+    if review.stage is PlanReviewStage.DONE:
+        return "worth-a-look" if review.findings else "nothing-found"
+    return "running" if review.stage is PlanReviewStage.RUNNING else "not-reviewed"

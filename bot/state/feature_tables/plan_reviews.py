@@ -1,0 +1,53 @@
+"""The table of the reviews that hold all pull requests of a joint run against its plan.
+
+``features/runs`` writes the table. No decision about a merge may read it.
+"""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.attempts import Usage
+from bot.state.tables import FeatureTable
+from bot.vocabulary import IssueId, RepoId, TextId
+
+PullHeads = tuple[tuple[IssueId, str], ...]
+"""Pull requests, each with its head commit, sorted."""
+
+
+class PlanReviewStage(StrEnum):
+    """How far the review of a plan has got, or why it has no result."""
+
+    RUNNING = "running"
+    DONE = "done"
+    FAILED = "failed"
+    BAD_ANSWER = "bad-answer"
+    LIMIT = "limit"
+    WAITS_FOR_LIMIT = "waits-for-limit"
+    """It has not begun, since its profile is paused or has used up its day."""
+    UNVOUCHED = "unvouched"
+    """It has not begun, since no agent may read the plan's text."""
+    CODE_WITHHELD = "code-withheld"
+    """It has not begun, since the plan's readers may see the code of none of its pull requests."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlanReview:
+    """The newest review of a plan, by the agent of ``profile``."""
+
+    profile: str
+    stage: PlanReviewStage
+    heads: PullHeads
+    """The open pull requests of the joint run, also those that the reviewer did not get."""
+    repos: tuple[RepoId, ...]
+    """The repositories whose code the reviewer got."""
+    name: str = ""
+    """The name of its booking."""
+    number: int = 0
+    """How many reviews of these pull requests have begun."""
+    findings: TextId | None = None
+    """The reviewer's findings as JSON, if it has any."""
+    total: Usage = Usage()
+    """What all reviews of the plan have used."""
+
+
+PLAN_REVIEWS = FeatureTable("plan-reviews", IssueId, PlanReview)
