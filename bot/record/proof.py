@@ -5,10 +5,9 @@ and never in an entry of the log.
 """
 
 from collections.abc import Callable
+from dataclasses import fields, is_dataclass
 from enum import StrEnum
 from typing import Any, TypeVar, cast
-
-from msgspec import Struct, structs
 
 from bot.frozen import dataclass, replace
 
@@ -18,6 +17,8 @@ MAX_PROOF_ROWS = 50
 """The number of tests, files, criteria or findings that a proof keeps."""
 MAX_PROOF_TEXT_CHARS = 600
 """The number of characters that a proof keeps of each name or statement."""
+MAX_PROOF_BYTES = 100_000
+"""Above this size the texts of a proof are cut further, so that the bot accepts the call that has it."""
 MAX_TEST_OUTPUT_CHARS = 2_000
 """The number of characters that a proof keeps from the end of the tests' output."""
 
@@ -133,23 +134,36 @@ class CommitProof:
     """The end of what the commit's own tests wrote."""
     review: ModelReview | None = None
     """``None`` if the profile names no reviewer."""
+    broke_off: bool = False
+    """Whether the last agent that changed anything did not finish."""
+
+    @property
+    def fails_earlier_tests(self) -> bool:
+        check = self.earlier_tests
+        return check is not None and check.outcome is EarlierTestsOutcome.FAIL
 
 
 def clean_proof(proof: CommitProof, clean: Callable[[str], str] = str) -> CommitProof:
     """Return ``proof`` within its limits. ``clean`` masks each text before it is cut."""
     output = clean(proof.test_output)[-MAX_TEST_OUTPUT_CHARS:]
-    return replace(clean_record(replace(proof, test_output=""), clean), test_output=output)
+    for max_chars in (MAX_PROOF_TEXT_CHARS, 200, 64):
+        cleaned = clean_record(replace(proof, test_output=""), clean, max_chars)
+        if len(repr(cleaned).encode()) <= MAX_PROOF_BYTES:
+            break
+    return replace(cleaned, test_output=clean_record(output, str, MAX_TEST_OUTPUT_CHARS))
 
 
-def clean_record(record: RecordT, clean: Callable[[str], str]) -> RecordT:
+def clean_record(
+    record: RecordT, clean: Callable[[str], str], max_chars: int = MAX_PROOF_TEXT_CHARS
+) -> RecordT:
     """Return ``record`` with ``clean`` applied to each text in it, and with texts and lists cut to their limits."""
     cleaned: Any = record
     if type(record) is str:
-        text = clean(record)
-        is_long = len(text) > MAX_PROOF_TEXT_CHARS
-        cleaned = text[: MAX_PROOF_TEXT_CHARS - 1] + "…" if is_long else text
+        text = clean(record).encode(errors="replace").decode()  # A file's name may be no Unicode.
+        cleaned = text[: max_chars - 1] + "…" if len(text) > max_chars else text
     elif isinstance(record, tuple):
-        cleaned = tuple(clean_record(row, clean) for row in record[:MAX_PROOF_ROWS])
-    elif isinstance(record, Struct):
-        cleaned = type(record)(*(clean_record(value, clean) for value in structs.astuple(record)))
+        cleaned = tuple(clean_record(row, clean, max_chars) for row in record[:MAX_PROOF_ROWS])
+    elif is_dataclass(record):
+        values = (getattr(record, field.name) for field in fields(record))
+        cleaned = type(cleaned)(*(clean_record(value, clean, max_chars) for value in values))
     return cast("RecordT", cleaned)

@@ -15,9 +15,10 @@ from bot.features.runs.arguments import (
     RunnerJob,
 )
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
-from bot.record.proof import EarlierTestsCheck, ModelReview
+from bot.record.proof import CommitProof, EarlierTestsCheck, ModelReview, clean_proof
 from bot.runner.description import (
     Report,
+    has_news,
     render_commit_subject,
     render_joint_pull_opening,
     render_joint_pull_title,
@@ -70,11 +71,11 @@ async def open_or_update_pull(
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.
 
-    This raises Outage, and is safe to repeat. Existing text in a description is never rewritten, since a
-    person may have edited it.
+    This raises Outage, and is safe to repeat. Of the text in a description, only a verdict that no person
+    has edited is ever rewritten.
     """
     secrets = parts.gather_secrets(job)
-    report = _build_report(parts, job, workspace, evidence)
+    report = _build_report(parts, job, workspace, evidence, workspace.published_commit)
     issue = _mask_text(secrets, context.get("text") or "")
     template = _mask_text(secrets, evidence.template)
     if job.joint and not job.turn:
@@ -92,13 +93,13 @@ async def open_or_update_pull(
             if job.is_redone:
                 await _describe_redone_work(parts, job, report, ref)
         return pull
-    body = render_pull_description(job, report, issue, template)
+    body = render_pull_description(_mask_title(parts, job), report, issue, template)
     title = render_pull_title(_mask_title(parts, job))
     pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, body)
     ref = IssueRef(workspace.ref.repo, pull.number)
     if job.is_redone and not pull.created:
         await _describe_redone_work(parts, job, report, ref)
-    elif report.has_news and not pull.created:
+    elif has_news(job, report) and not pull.created:
         await post_report(parts, job, report, ref)
     if job.joint:
         joined = await read_joined_issues(parts, workspace)
@@ -113,7 +114,7 @@ async def _describe_redone_work(
     description = await parts.pulls.read_description(pull)
     if (restored := restore_closing_line(description, job.number)) != description:
         await parts.pulls.write_description(pull, restored, description)
-    if report.has_news:
+    if has_news(job, report):
         await post_report(parts, job, report, pull)
 
 
@@ -127,8 +128,8 @@ def keep_report(
     commit: str,
 ) -> None:
     """Save the section or the comment that is to describe ``commit``. Call it before the push."""
-    report = _build_report(parts, job, workspace, evidence)
-    is_needed = report.has_news if job.turn else job.joint is not None
+    report = _build_report(parts, job, workspace, evidence, commit)
+    is_needed = has_news(job, report) if job.turn else job.joint is not None
     if is_needed:
         issue = _mask_text(parts.gather_secrets(job), context.get("text") or "")
         public_job = replace(_mask_title(parts, job), issue_token="", joint=None)
@@ -138,13 +139,14 @@ def keep_report(
 def describe_delivery(
     parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str, evidence: WorkEvidence
 ) -> PushedWork:
-    """Return the branch, commit, summary and test commands of a push, which the bot stores for the review."""
-    report = _build_report(parts, job, workspace, evidence)
+    """Return the branch, commit, summary, tests and proof of a push, which the bot stores for the review."""
+    report = _build_report(parts, job, workspace, evidence, commit)
     return PushedWork(
         branch=workspace.branch,
         commit=commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
         tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
+        proof=report.proof if job.takes_proof else None,
     )
 
 
@@ -156,7 +158,7 @@ def sanitize_text(parts: RunnerParts, job: RunnerJob, workspace: Workspace, text
 
 
 def _build_report(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, evidence: WorkEvidence
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, evidence: WorkEvidence, commit: str
 ) -> Report:
     clean = partial(sanitize_text, parts, job, workspace)
     # Each word is masked apart, since quoting it for a shell can change a secret.
@@ -170,6 +172,22 @@ def _build_report(
         stand_ins=evidence.stand_ins,
         only_in_workspace=evidence.only_in_workspace,
         undone_edits=[*map(clean, evidence.undone_edits)],
+        commit=commit,
+        proof=clean_proof(_build_proof(job, evidence, commit), clean),
+    )
+
+
+def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitProof:
+    """Return what is known about ``commit``. What an earlier attempt has found out about it stays."""
+    proofs = {row.commit: row.proof for row in job.judged_commits}
+    if job.earlier_push:
+        proofs[job.earlier_push.commit] = job.earlier_push.proof
+    known = proofs.get(commit) or CommitProof()
+    return CommitProof(
+        earlier_tests=known.earlier_tests or evidence.earlier_tests,
+        test_output=evidence.test_output,
+        review=evidence.review or known.review,
+        broke_off=evidence.broke_off,
     )
 
 

@@ -5,22 +5,37 @@ disarmed, so that it triggers nothing on GitHub.
 """
 
 import json
-import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import astuple, dataclass
 
 from bot.errors import Outage
 from bot.features.runs.arguments import JointBranchTarget, RunnerJob
 from bot.features.runs.pin_arguments import PinTarget
+from bot.features.runs.verdicts.rule import (
+    JudgedCommit,
+    Verdict,
+    add_commit,
+    judge_issue,
+    list_test_reasons,
+)
+from bot.features.runs.verdicts.wording import (
+    WordedVerdict,
+    word_review,
+    word_test_caveat,
+    word_test_facts,
+    word_verdict,
+)
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
+from bot.record.proof import CommitProof
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
+from bot.runner.verdict_block import render_remarks, render_verdict_block, replace_verdict_block
 from bot.text.agent_reports import read_agent_report
+from bot.text.criteria import list_criteria
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
 from bot.text.links import read_links
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
-from bot.text.outline import read_outline_entries
 from bot.text.plain import truncate_line
 from bot.text.relations import build_grammar_settings
 from bot.text.templates import MessageTemplates, TemplateMacros
@@ -36,12 +51,8 @@ _MAX_LIST_ENTRY_LENGTH = 500
 _SECTION_ROOM_DIVISOR = 20
 """A section may take at most the description's remaining room divided by this, so that later issues fit too."""
 _TEXTS = MessageTemplates(__file__)
-_BULLET = r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+"
-_LIST_ENTRY = re.compile(
-    rf"^(?P<bullet>[ \t]*{_BULLET})(?:\[[ xX]\][ \t])?"
-    rf"(?P<words>.*(?:\n[ \t]+(?!{_BULLET}|```|~~~)\S.*)*)",
-    re.MULTILINE,
-)
+_MARKED_FIELDS = 8
+"""The number of fields of a report that make its marker, as in earlier releases."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -60,12 +71,57 @@ class Report:
     only_in_workspace: bool = False
     undone_edits: Sequence[str] = ()
     """The files of siblings that the agent changed."""
+    commit: str = ""
+    proof: CommitProof | None = None
 
-    @property
-    def has_news(self) -> bool:
-        """Whether the report of a repair is worth a comment."""
-        has_caveat = self.broke_off or self.only_in_workspace
-        return bool(self.summary or self.ignored or self.undone_edits or has_caveat)
+
+def has_news(job: RunnerJob, report: Report) -> bool:
+    """Return whether the report of a repair is worth a comment."""
+    has_caveat = report.broke_off or report.only_in_workspace
+    has_words = report.summary or report.ignored or report.undone_edits
+    return bool(has_words or has_caveat or find_changed_verdicts(job, report))
+
+
+def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVerdict]:
+    """Return the verdicts that the push changes, by the numbers of their issues."""
+    commits = _list_commits(job, report)
+    verdicts = {row.issue: _judge_commits(job, row.issue, commits) for row in commits}
+    return {
+        issue: verdict
+        for issue, verdict in verdicts.items()
+        if verdict != _judge_commits(job, issue, job.judged_commits)
+        # An older bot tells nothing of earlier commits, whose doubts must not be overwritten.
+        if job.takes_proof or verdict.result is Verdict.WORTH_A_LOOK
+    }
+
+
+def update_verdicts(job: RunnerJob, report: Report, description: str) -> str:
+    """Return ``description`` with the verdicts as they are after the push."""
+    updated = description
+    for issue, verdict in find_changed_verdicts(job, report).items():
+        updated = replace_verdict_block(updated, issue, verdict, Language(job.language))
+    keeps_links = _parse_link_statements(updated) == _parse_link_statements(description)
+    return updated if keeps_links else description
+
+
+def _list_commits(job: RunnerJob, report: Report) -> list[JudgedCommit]:
+    """List the earlier commits that the bot has told of, and then that of ``report``."""
+    pushed = JudgedCommit(
+        issue=job.number,
+        commit=report.commit,
+        proof=report.proof,
+        has_test_command=bool(report.tests),
+        is_repair=bool(job.turn),
+        broke_off=report.broke_off,
+        only_in_workspace=report.only_in_workspace,
+        weakens_tests=report.proof is not None and report.proof.fails_earlier_tests,
+    )
+    return add_commit(job.judged_commits, pushed)
+
+
+def _judge_commits(job: RunnerJob, issue: int, commits: Sequence[JudgedCommit]) -> WordedVerdict:
+    verdict = judge_issue([row for row in commits if row.issue == issue])
+    return word_verdict(verdict, Language(job.language))
 
 
 def render_pull_title(job: RunnerJob) -> str:
@@ -92,7 +148,7 @@ def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
 def render_report_marker(job: RunnerJob, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
     # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
-    return render_agent_mark(hash_text(json.dumps([job.turn, *astuple(report)])))
+    return render_agent_mark(hash_text(json.dumps([job.turn, *astuple(report)[:_MARKED_FIELDS]])))
 
 
 def render_update_comment(job: RunnerJob, report: Report) -> str:
@@ -110,7 +166,6 @@ def render_pull_description(
 ) -> str:
     """Return the description of a new pull request. ``issue`` is the text of its issue."""
     texts = _get_texts(job)
-    criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
     # GitHub knows its keywords only in English.
     trailers = (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in job.depends_on))
     ending = _join_blocks(texts.issue_heading(), "\n".join(trailers))
@@ -120,7 +175,7 @@ def render_pull_description(
             texts.broke_off() if report.broke_off else "",
             texts.written_by(profile=report.profile),
             _render_report(job, report, length),
-            _render_quote(texts.criteria(), criteria, length),
+            _render_criteria(job, issue, length),
             _render_pull_template(template, ending, length),
             ending,
         )
@@ -167,8 +222,7 @@ def add_issue_section(description: str, job: RunnerJob, report: Report, issue: s
         (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies))
     )
     ending = _join_blocks(mark, trailers)
-    for length in (MAX_PART_LENGTH, 2_000, 500, 120):
-        section = _render_issue_section(job, report, issue, length)
+    for section in _list_ever_shorter_sections(job, report, issue):
         if _is_ending_readable(
             ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)
         ):
@@ -210,15 +264,27 @@ def _add_ending(description: str, ending: str, item: str) -> str:
     raise Outage(f"the description of the pull request has no room for {item}: shorten it")
 
 
+def _list_ever_shorter_sections(job: RunnerJob, report: Report, issue: str) -> Iterator[str]:
+    """Yield the forms of an issue's section. The shortest has only the title and the verdict."""
+    for length in (MAX_PART_LENGTH, 2_000, 500, 120):
+        yield _render_issue_section(job, report, issue, length)
+    verdict = _judge_commits(job, job.number, _list_commits(job, report))
+    block = render_verdict_block(job.number, verdict, Language(job.language), length=120)
+    yield _join_blocks(_render_section_heading(job), block)
+
+
+def _render_section_heading(job: RunnerJob) -> str:
+    return f"# {quote_as_code(render_pull_title(job), MAX_TITLE_LENGTH)}"
+
+
 def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: int) -> str:
     texts = _get_texts(job)
-    criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
     return _join_blocks(
-        f"# {quote_as_code(render_pull_title(job), MAX_TITLE_LENGTH)}",
+        _render_section_heading(job),
         texts.broke_off() if report.broke_off else "",
         texts.section_by(profile=report.profile),
         _render_report(job, report, length),
-        _render_quote(texts.criteria(), criteria, length),
+        _render_criteria(job, issue, length),
         texts.issue_heading(),
     )
 
@@ -235,30 +301,32 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
     texts = _get_texts(job)
     agent_report = read_agent_report(report.summary)
     decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
+    language = Language(job.language)
+    commits = [row for row in _list_commits(job, report) if row.issue == job.number]
+    caveat = word_test_caveat(list_test_reasons(commits), language)
+    passed = texts.tests_passed_but(caveat=caveat) if caveat else texts.tests_passed()
+    review = render_remarks(word_review(commits[-1].review, language), length)
     return _join_blocks(
         render_report_marker(job, report),
+        render_verdict_block(
+            job.number, _judge_commits(job, job.number, commits), language, length
+        ),
         _render_quote(texts.decisions(), decisions, length),
         _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
-        _render_code_list(texts.tests_passed(), report.tests, length) or texts.no_tests(),
+        _render_code_list(passed, report.tests, length) or texts.no_tests(),
+        render_remarks(word_test_facts(commits[-1].check, language), length // 4),
         texts.only_in_workspace() if report.only_in_workspace else "",
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         _render_code_list(texts.undone_edits(), report.undone_edits, length // 4),
-        _render_code_list(texts.ignored(), report.ignored, length),
+        _render_code_list(texts.ignored(), report.ignored, length // 2),
+        review and _join_blocks(texts.review_heading(), review),
     )
 
 
-def _find_acceptance_criteria(issue: str) -> list[str]:
-    """Return the list entries under a heading such as "Acceptance criteria", with or without a checkbox."""
-    boxed = _LIST_ENTRY.sub(_format_as_checkbox, issue)
-    entries = read_outline_entries(
-        parse_markdown(boxed), build_grammar_settings(), _MAX_LIST_ENTRY_LENGTH
-    )
-    return [boxed[entry.start : entry.end] for entry in entries if entry.criterion]
-
-
-def _format_as_checkbox(entry: re.Match[str]) -> str:
-    return f"{entry['bullet']}[ ] {' '.join(entry['words'].split())}"
+def _render_criteria(job: RunnerJob, issue: str, length: int) -> str:
+    criteria = "\n".join(f"- {criterion}" for criterion in list_criteria(job.title, issue))
+    return _render_quote(_get_texts(job).criteria(), criteria, length)
 
 
 def _render_pull_template(template: str, ending: str, length: int) -> str:

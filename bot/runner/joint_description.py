@@ -2,18 +2,17 @@
 
 import asyncio
 import re
-from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import takewhile
 
-from bot.errors import Outage
 from bot.runner.description import (
     add_closing_line,
     add_issue_section,
     is_issue_described,
     render_section_marker,
 )
+from bot.runner.description_edits import edit_description
 from bot.runner.git.program import GitFailed
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
@@ -24,8 +23,6 @@ from bot.vocabulary import IssueRef, Language
 
 _TEXTS = MessageTemplates(__file__)
 _SECTION_HEADING = re.compile(r"^# (`.*`)", re.MULTILINE)
-_MAX_DESCRIPTION_EDITS = 3
-"""How often the runner tries to add a section while others keep replacing the description."""
 SECTION_WAITS_SECONDS = (0.5, 1, 2, 4, 8, 15)
 """The pauses between the looks for another machine's section. After the last, that machine counts as gone."""
 
@@ -68,22 +65,6 @@ class JoinedIssues:
                 if is_issue_described(description, earlier_issues[-1]):
                     return
             await asyncio.sleep(seconds)
-
-
-async def edit_description(
-    pulls: PullRequestClient, pull: IssueRef, mend: Callable[[str], str]
-) -> None:
-    """Apply ``mend`` to the description of ``pull``, and repeat until the edit has survived. Raises Outage.
-
-    The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
-    """
-    for _ in range(_MAX_DESCRIPTION_EDITS):
-        description = await pulls.read_description(pull)
-        mended = mend(description)
-        if mended == description:
-            return
-        await pulls.write_description(pull, mended, description)
-    raise Outage(f"the description of {pull} changes on GitHub all the time")
 
 
 def strike_issue_section(description: str, issue: int, commit: str, language: Language) -> str:

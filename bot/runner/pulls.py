@@ -195,6 +195,10 @@ class PullRequestClient:
         shown = await self._fetch_pull(pull)
         return shown is not None and shown.state == "closed" and not shown.merged_at
 
+    async def has_head(self, pull: IssueRef, commit: str) -> bool:
+        shown = await self._fetch_pull(pull)
+        return shown is not None and shown.head is not None and shown.head.sha == commit
+
     async def contains_commit(self, pull: IssueRef, commit: str) -> bool:
         shown = await self._fetch_pull(pull)
         if shown is None or shown.head is None:

@@ -13,6 +13,7 @@ from bot.features.runs.pin_arguments import PassedTests
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.commit_tests import CommitTester
+from bot.runner.description_edits import edit_description
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.clone import PushRejected, is_passing_git_failure
@@ -23,7 +24,7 @@ from bot.runner.git.program import GitFailed
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.reverting import build_revert_message, list_commits_to_revert, revert_commits
-from bot.runner.joint_description import edit_description, strike_issue_section
+from bot.runner.joint_description import strike_issue_section
 from bot.runner.libraries.siblings import SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts

@@ -2,15 +2,24 @@
 
 import time
 from contextlib import closing, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 import msgspec
 
 from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
+from bot.features.runs.verdicts.rule import Verdict
 from bot.runner.comments import post_comment_once
-from bot.runner.description import Report, render_report_marker, render_update_comment
+from bot.runner.description import (
+    Report,
+    find_changed_verdicts,
+    render_report_marker,
+    render_update_comment,
+    update_verdicts,
+)
+from bot.runner.description_edits import edit_description
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.system.files import remove_file
@@ -41,12 +50,22 @@ def save_report(folder: Folder, saved: SavedReport) -> None:
 def read_report(path: Path) -> SavedReport | None:
     """Return the report at ``path``, or ``None`` if the file is missing or damaged."""
     with suppress(OSError, msgspec.DecodeError):
-        return msgspec.json.decode(path.read_bytes(), type=SavedReport)
+        saved = msgspec.json.decode(path.read_bytes(), type=SavedReport)
+        # The report of an earlier release does not name its commit itself.
+        return replace(saved, report=replace(saved.report, commit=saved.commit))
     return None
 
 
-async def post_report(parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef) -> None:
-    """Post ``report`` as a comment on ``pull`` unless it is there, and remove its file. Raises Outage."""
+async def post_report(
+    parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef, *, is_newest: bool = True
+) -> None:
+    """Post ``report`` as a comment on ``pull`` unless it is there, and remove its file. Raises Outage.
+
+    It also renews the verdicts in the description. Only the newest commit can end a doubt there.
+    """
+    results = {verdict.result for verdict in find_changed_verdicts(job, report).values()}
+    if results and (is_newest or results == {Verdict.WORTH_A_LOOK}):
+        await edit_description(parts.pulls, pull, partial(update_verdicts, job, report))
     comment = render_update_comment(job, report)
     await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))
     remove_file(locate_report(parts.folder, job.item, job.turn))
@@ -67,6 +86,7 @@ async def _post_if_pushed(parts: RunnerParts, saved: SavedReport, age_seconds: f
     job = saved.job
     pull = IssueRef(RepoName(*job.repository.split("/")), job.pull_request or 0)
     if await parts.pulls.contains_commit(pull, saved.commit):
-        await post_report(parts, job, saved.report, pull)
+        is_newest = await parts.pulls.has_head(pull, saved.commit)
+        await post_report(parts, job, saved.report, pull, is_newest=is_newest)
     elif age_seconds > MAX_PUSH_SECONDS:
         remove_file(locate_report(parts.folder, job.item, job.turn))

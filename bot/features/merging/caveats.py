@@ -12,6 +12,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.deliveries import map_weakening_commits
 from bot.state.feature_tables.repairs import (
     RepairReason,
     list_open_repair_requests,
@@ -33,6 +34,7 @@ class CaveatKind(StrEnum):
     REPAIR_DUE = "repair-due"
     WORK_REMOVED = "work-removed"
     SEEMS_DROPPED = "seems-dropped"
+    EARLIER_TESTS_FAIL = "earlier-tests-fail"
     MISSING = "missing"
     MANUAL_STEP = "manual-step"
 
@@ -48,6 +50,15 @@ class MergeCaveat:
 def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` that is still to be changed or tested."""
     return [MergeCaveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
+
+
+def list_pulls_with_weakened_tests(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
+    """Return a warning for each of ``pulls`` on which earlier tests no longer pass as they were."""
+    return [
+        MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL)
+        for pull in pulls
+        if map_weakening_commits(pull, state)
+    ]
 
 
 async def list_pulls_with_remarks(

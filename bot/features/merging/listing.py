@@ -8,6 +8,7 @@ from bot.features.merging.caveats import (
     list_missing_issues,
     list_pulls_with_remarks,
     list_pulls_with_unread_commands,
+    list_pulls_with_weakened_tests,
     list_unfinished_pulls,
 )
 from bot.features.merging.dependencies import map_dependents
@@ -129,6 +130,7 @@ async def fetch_merge_listing(
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (
+        *list_pulls_with_weakened_tests(pulls, state),
         *list_unfinished_pulls(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),

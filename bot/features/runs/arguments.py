@@ -15,6 +15,7 @@ from bot.features.runs.pin_arguments import (
     PassedTests,
     ProfileName,
 )
+from bot.features.runs.verdicts.rule import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
@@ -267,6 +268,10 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     is_redone: bool = False
     """Whether earlier work on the issue was taken out of a pull request, which may still describe that work."""
     earlier_push: EarlierPush | None = None
+    takes_proof: bool = False
+    """Whether the bot accepts ``PushedWork.proof``. An older bot refuses it."""
+    judged_commits: tuple[JudgedCommit, ...] = ()
+    """The earlier commits of each issue whose verdict this attempt can change."""
     weakening_commits: tuple[str, ...] = ()
     """The commits of ``pull_request`` whose earlier tests fail, and which no later commit has restored."""
 
@@ -354,7 +359,7 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     """
 
 
-class PushedWork(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class PushedWork(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True):
     """What an attempt has pushed, with the agent's ``summary`` and the ``tests`` that passed. Secrets are
     masked in it.
     """
@@ -366,6 +371,7 @@ class PushedWork(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         tuple[CommandText, ...],
         Meta(max_length=MAX_TEST_COMMANDS),
     ] = ()
+    proof: CommitProof | None = None
 
 
 class End(Arguments, frozen=True, omit_defaults=True):

@@ -109,6 +109,15 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
     kept = deliveries[-MAX_ATTEMPTS_KEPT:]
     if all(delivery.is_repair for delivery in kept):  # The work itself is never forgotten.
         kept = (deliveries[0], *kept[1:])
+    # Nor is a weakening of the tests, or what has ended one.
+    kept = tuple(
+        row
+        for row in deliveries
+        if any(row is other for other in kept)
+        or row.fails_earlier_tests
+        or row.restored_commits
+        or row.starts_over
+    )
     RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
     if fact.delivery.pull in BRANCH_READINGS.of(branch):
         BRANCH_READINGS.put(branch, fact.delivery.pull, BranchReading(), index)

@@ -4,6 +4,8 @@
 """
 
 from bot.frozen import dataclass
+from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId, TextId
 
@@ -20,9 +22,60 @@ class Delivery:
     """The test commands that passed, one per line."""
     is_repair: bool = False
     broke_off: bool = False
+    proof: TextId | None = None
+    """The ``CommitProof`` as JSON."""
+    fails_earlier_tests: bool = False
+    restored_commits: tuple[str, ...] = ()
+    """The commits of ``pull`` whose earlier tests pass again on this one."""
+    repairs_whole_pull: bool = False
+    """Whether it stays in a joint pull request when its issue is dropped."""
+    starts_over: bool = False
+    """Whether the earlier work on the issue had been taken out."""
 
 
 RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])
 """For each issue, the commits that runners pushed, oldest first. A runner of an already released version
 reports none.
 """
+
+
+def list_standing_deliveries(issue: IssueId, pull: IssueId, state: State) -> list[Delivery]:
+    """List the deliveries for ``issue`` whose work ``pull`` still has, oldest first."""
+    standing: list[Delivery] = []
+    for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()):
+        if delivery.pull == pull:
+            standing = [delivery] if delivery.starts_over else [*standing, delivery]
+    return [] if standing and is_work_removed(issue, pull, state) else standing
+
+
+def list_leftover_repairs(pull: IssueId, state: State) -> list[Delivery]:
+    """List the repairs that ``pull`` still has, although the work on their issues was taken out."""
+    return [
+        delivery
+        for issue, delivery in _list_deliveries(pull, state)
+        if delivery.repairs_whole_pull
+        and delivery not in list_standing_deliveries(issue, pull, state)
+    ]
+
+
+def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
+    """Map each commit of ``pull`` whose earlier tests fail, and which no later commit has restored, to its issue."""
+    rows = [
+        (issue, delivery)
+        for issue, delivery in _list_deliveries(pull, state)
+        if delivery.repairs_whole_pull or delivery in list_standing_deliveries(issue, pull, state)
+    ]
+    restored = {commit for _, delivery in rows for commit in delivery.restored_commits}
+    return {
+        delivery.commit: issue
+        for issue, delivery in rows
+        if delivery.fails_earlier_tests and delivery.commit not in restored
+    }
+
+
+def _list_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
+    table = RUNNER_DELIVERIES.of(state)
+    issues = sorted(issue for issue in table if issue.repo == pull.repo)
+    return [
+        (issue, delivery) for issue in issues for delivery in table[issue] if delivery.pull == pull
+    ]

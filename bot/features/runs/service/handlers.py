@@ -26,6 +26,7 @@ from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
 from bot.features.runs.service import drops, listing, merge_tests, pins, requesting, reviews
 from bot.features.runs.service.chores import list_chores
+from bot.features.runs.service.deliveries import build_delivery
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
     find_interruption,
@@ -63,7 +64,6 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
 )
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_pull
-from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
@@ -342,8 +342,8 @@ class RunService:
         self, caller: Caller, booking: AttemptBooking, work: types.PushedWork, params: types.Beat
     ) -> None:
         """Record the work that an attempt is about to push, with its test result. Raises Outage."""
-        delivery, texts = self._build_delivery(
-            booking, work, booking.item, broke_off=params.broke_off
+        delivery, texts = build_delivery(
+            self._calls, caller, booking, work, pull=booking.item, broke_off=params.broke_off
         )
         result = pins.build_commit_result(params.passed, caller) if params.passed else None
         call = PushCalled(booking.item, caller.holder.agent, booking.token, delivery, result)
@@ -450,30 +450,12 @@ class RunService:
             or call.ending is not AgentAttemptEnding.PULL_REQUEST
         ):
             return call, []
-        delivery, texts = self._build_delivery(
-            booking, delivered, call.pull, broke_off=call.broke_off
+        delivery, texts = build_delivery(
+            self._calls, caller, booking, delivered, pull=call.pull, broke_off=call.broke_off
         )
         # The name of any other branch has words of the issue's title, which must stay erasable.
         branch = delivered.branch if call.item in JOINT_RUN_MEMBERS.of(caller.state) else ""
         return replace(call, delivery=delivery, branch=branch), texts
-
-    def _build_delivery(
-        self, booking: AttemptBooking, work: types.PushedWork, pull: IssueId, *, broke_off: bool
-    ) -> tuple[Delivery, list[Text]]:
-        """Return the record of ``work``, and the texts that must be stored with it."""
-        summary, tests = (
-            self._calls.build_text(words, booking.item) if words else None
-            for words in (work.summary, "\n".join(work.tests))
-        )
-        delivery = Delivery(
-            pull,
-            work.commit,
-            summary.id if summary else None,
-            tests.id if tests else None,
-            is_repair=booking.turn,
-            broke_off=broke_off,
-        )
-        return delivery, [text for text in (summary, tests) if text]
 
     async def record_base_result(self, caller: Caller, params: types.BaseReport) -> bool:
         """Record whether the base branch of a repository in backoff passed, and return whether the backoff

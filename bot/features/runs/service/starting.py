@@ -29,6 +29,7 @@ from bot.features.runs.rules import (
     find_booking_claim,
     prepare_run,
 )
+from bot.features.runs.service.deliveries import list_commits_to_judge
 from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.runs.service.issue_text import (
     IssueChangeDetector,
@@ -49,6 +50,7 @@ from bot.features.runs.service.requesting import validate_joint_run
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.units import compute_remaining
 from bot.features.runs.texts import render_question
+from bot.features.runs.verdicts.stored import read_proof
 from bot.features.runs.watcher import build_vanished_end_call
 from bot.frozen import replace
 from bot.messaging.tokens import GrantIndex, generate_token, hash_token
@@ -627,7 +629,10 @@ def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.Ear
         return None
     summary = caller.get_stored_text(delivery.summary) if delivery.summary else None
     return types.EarlierPush(
-        commit=delivery.commit, summary=summary or "", broke_off=delivery.broke_off
+        commit=delivery.commit,
+        summary=summary or "",
+        broke_off=delivery.broke_off,
+        proof=read_proof(delivery, caller.get_stored_text),
     )
 
 
@@ -660,8 +665,11 @@ def _add_attempt_to_job(
     budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
     run_after_failure = replace(run, used=run.used + booking.usage)
     member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
+    judged = list_commits_to_judge(job, booking.item, caller)
     return replace_struct(
         job,
+        judged_commits=judged,
+        weakening_commits=tuple(dict.fromkeys(row.commit for row in judged if row.weakens_tests)),
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         dropped=_name_dropped_bases(caller, booking.item),
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
@@ -669,6 +677,7 @@ def _add_attempt_to_job(
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,
+        takes_proof=True,
         books_reviews=True,
         is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),

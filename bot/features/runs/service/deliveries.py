@@ -1,0 +1,80 @@
+"""Turns what a runner reports about a commit into a record, and hands such records to later attempts."""
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.features.runs.arguments import PushedWork, RunnerJob
+from bot.features.runs.verdicts.rule import JudgedCommit
+from bot.features.runs.verdicts.stored import list_judged_commits, read_proof
+from bot.record.codec import encode_document
+from bot.record.proof import CommitProof, clean_proof
+from bot.record.text import Text
+from bot.state.feature_tables.attempts import AttemptBooking
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+from bot.vocabulary import IssueId
+
+
+def build_delivery(
+    calls: Calls,
+    caller: Caller,
+    booking: AttemptBooking,
+    work: PushedWork,
+    *,
+    pull: IssueId,
+    broke_off: bool,
+) -> tuple[Delivery, list[Text]]:
+    """Return the record of ``work``, and the texts that must be stored with it."""
+    issue = booking.item
+    proof = (
+        clean_proof(work.proof) if work.proof else _find_announced_proof(issue, work.commit, caller)
+    )
+    summary, tests, proof_text = (
+        calls.build_text(words, issue) if words else None
+        for words in (
+            work.summary,
+            "\n".join(work.tests),
+            encode_document(proof).decode() if proof else "",
+        )
+    )
+    restored = proof.earlier_tests.restored_commits if proof and proof.earlier_tests else ()
+    # Only known commits go into the log, from which nothing can be erased.
+    known = (row.commit for rows in RUNNER_DELIVERIES.of(caller.state).values() for row in rows)
+    delivery = Delivery(
+        pull=pull,
+        commit=work.commit,
+        summary=summary.id if summary else None,
+        tests=tests.id if tests else None,
+        is_repair=booking.turn,
+        broke_off=broke_off,
+        proof=proof_text.id if proof_text else None,
+        fails_earlier_tests=proof is not None and proof.fails_earlier_tests,
+        restored_commits=tuple(sorted({*restored}.intersection(known))),
+        repairs_whole_pull=booking.turn and is_repair_for_whole_pull(issue, caller.state),
+        starts_over=not booking.turn and issue in REMOVED_WORK.of(caller.state),
+    )
+    return delivery, [text for text in (summary, tests, proof_text) if text]
+
+
+def list_commits_to_judge(
+    job: RunnerJob, issue: IssueId, caller: Caller
+) -> tuple[JudgedCommit, ...]:
+    """List the earlier commits that the runner of ``job`` needs to reach the same verdicts as the bot."""
+    if job.pull_request is None:
+        return ()
+    pull = IssueId(issue.repo, job.pull_request)
+    weakening = map_weakening_commits(pull, caller.state)
+    return tuple(
+        commit
+        for judged_issue in sorted({issue, *weakening.values()})
+        for commit in list_judged_commits(judged_issue, pull, caller.state, caller.get_stored_text)
+    )
+
+
+def _find_announced_proof(issue: IssueId, commit: str, caller: Caller) -> CommitProof | None:
+    """Return the proof with which ``commit`` was announced, since an older runner may complete that push."""
+    push = PENDING_PUSHES.of(caller.state).get(issue)
+    if push and push.delivery and push.delivery.commit == commit:
+        return read_proof(push.delivery, caller.get_stored_text)
+    return None

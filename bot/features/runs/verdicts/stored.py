@@ -1,0 +1,57 @@
+"""Reads what verdicts need from the state and the stored texts."""
+
+from bot.features.runs.verdicts.rule import JudgedCommit
+from bot.frozen import replace
+from bot.record.codec import decode_document
+from bot.record.proof import CommitProof
+from bot.record.text import TextLookup
+from bot.state.feature_tables.deliveries import (
+    Delivery,
+    list_leftover_repairs,
+    list_standing_deliveries,
+    map_weakening_commits,
+)
+from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.model import State
+from bot.vocabulary import IssueId
+
+
+def read_proof(delivery: Delivery, get_text: TextLookup) -> CommitProof | None:
+    """Return the proof of ``delivery``, or ``None`` if its runner sent none, or it was erased."""
+    text = get_text(delivery.proof) if delivery.proof else None
+    return decode_document(CommitProof, text.encode()) if text else None
+
+
+def read_judged_commit(
+    issue: IssueId, delivery: Delivery, state: State, get_text: TextLookup
+) -> JudgedCommit:
+    """Return what was known about ``delivery`` when it was pushed."""
+    proof = read_proof(delivery, get_text)
+    result = find_commit_result(delivery.pull, delivery.commit, state)
+    return JudgedCommit(
+        issue=issue.number,
+        commit=delivery.commit,
+        proof=proof,
+        has_test_command=delivery.tests is not None,
+        is_repair=delivery.is_repair,
+        # The delivery's own flag is also set for a repair that only merged the base.
+        broke_off=proof.broke_off if proof else delivery.broke_off,
+        only_in_workspace=result is not None and result.only_in_workspace,
+        weakens_tests=delivery.fails_earlier_tests,
+    )
+
+
+def list_judged_commits(
+    issue: IssueId, pull: IssueId, state: State, get_text: TextLookup
+) -> list[JudgedCommit]:
+    """List the commits that make up the work on ``issue`` in ``pull`` now, oldest first."""
+    weakening = map_weakening_commits(pull, state)
+    # A weakening whose own issue has left the pull request counts for all others.
+    leftovers = (row for row in list_leftover_repairs(pull, state) if row.commit in weakening)
+    commits = (
+        read_judged_commit(issue, delivery, state, get_text)
+        for delivery in (*leftovers, *list_standing_deliveries(issue, pull, state))
+    )
+    return [
+        replace(row, weakens_tests=row.weakens_tests and row.commit in weakening) for row in commits
+    ]

@@ -1,0 +1,149 @@
+"""Puts verdicts and reviews into words. What ecos says stays apart from what an agent or a repository supplied."""
+
+from collections.abc import Iterable, Iterator
+
+from bot.features.runs.verdicts.rule import (
+    IssueVerdict,
+    Verdict,
+    VerdictCause,
+    VerdictReason,
+    list_answers,
+    list_unsettled_answers,
+)
+from bot.frozen import dataclass
+from bot.record.proof import (
+    CriterionAnswer,
+    CriterionStatus,
+    EarlierTestsCheck,
+    EarlierTestsOutcome,
+    ModelReview,
+)
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import Language
+
+TEXTS = MessageTemplates(__file__)
+_SHORT_COMMIT_CHARS = 7
+_CAUSES_WITH_FILES = (
+    VerdictCause.EARLIER_TESTS_FAIL,
+    VerdictCause.FEWER_TESTS,
+    VerdictCause.EARLIER_TESTS_UNKNOWN,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Remark:
+    """A sentence of ecos, and the foreign text that it introduces."""
+
+    words: str
+    names: tuple[str, ...] = ()
+    """Tests, files or criteria. Show each as code."""
+    quote: str = ""
+    """A model's words. Show them as a quotation."""
+
+
+@dataclass(frozen=True, slots=True)
+class WordedReason:
+    cause: VerdictCause
+    commit: str | None
+    words: str
+    details: tuple[Remark, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class WordedVerdict:
+    result: Verdict
+    words: str
+    reasons: tuple[WordedReason, ...]
+
+
+def word_verdict(verdict: IssueVerdict, language: Language) -> WordedVerdict:
+    return WordedVerdict(
+        result=verdict.verdict,
+        words=str(TEXTS[language].verdict(result=verdict.verdict.value)),
+        reasons=tuple(_word_reason(reason, language) for reason in verdict.reasons),
+    )
+
+
+def word_test_caveat(reasons: Iterable[VerdictReason], language: Language) -> str:
+    """Return the few words that qualify a commit's passing tests, or nothing if there are no ``reasons``."""
+    causes = sorted((reason.cause for reason in reasons), key=lambda cause: cause.verdict.rank)
+    return str(TEXTS[language].test_caveat(cause=causes[0].value)) if causes else ""
+
+
+def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iterator[Remark]:
+    """Yield what is known about the tests of one commit, apart from the doubts of its verdict."""
+    say = TEXTS[language]
+    if check is None:
+        return
+    if check.after:
+        yield Remark(str(say.counts(before=check.before, after=check.after)))
+    if check.outcome is EarlierTestsOutcome.PASS:
+        yield Remark(str(say.earlier_tests_pass()), check.changed_files)
+    if check.restored_commits:
+        commits = tuple(commit[:_SHORT_COMMIT_CHARS] for commit in check.restored_commits)
+        yield Remark(str(say.restored()), commits)
+    if check.adds_no_test:
+        yield Remark(str(say.adds_no_test()))
+
+
+def word_review(review: ModelReview | None, language: Language) -> Iterator[Remark]:
+    """Yield who reviewed, the findings, and the answer for each criterion. Doubts come first."""
+    say = TEXTS[language]
+    if review is None:
+        return
+    yield Remark(str(say.reviewed_by()), (review.profile,))
+    if review.failure:
+        yield Remark(str(say.no_review(why=review.failure.value)))
+    yield from _word_objections(review, language)
+    for status in (CriterionStatus.CANNOT_TELL, CriterionStatus.MET):
+        yield from _word_answers(list_answers(review, status), language)
+
+
+def _word_reason(reason: VerdictReason, language: Language) -> WordedReason:
+    cause = reason.cause
+    about = reason.about
+    check = about.check if about else None
+    review = about.review if about else None
+    details: Iterable[Remark] = ()
+    if check and cause in _CAUSES_WITH_FILES:
+        details = _word_changed_tests(check, language)
+    elif review and cause is VerdictCause.REVIEWER_OBJECTS:
+        details = _word_objections(review, language)
+    elif review and cause is VerdictCause.REVIEWER_CANNOT_TELL:
+        details = _word_answers(list_unsettled_answers(review), language)
+    words = TEXTS[language].reason(
+        cause=cause.value,
+        commit=about.commit[:_SHORT_COMMIT_CHARS] if about else "",
+        outcome=check.outcome.value if check else "",
+        failure=review.failure.value if review and review.failure else "",
+    )
+    return WordedReason(cause, about.commit if about else None, str(words), tuple(details))
+
+
+def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterator[Remark]:
+    say = TEXTS[language]
+    if check.failed_tests:
+        yield Remark(str(say.failed_tests()), check.failed_tests)
+    if check.changed_files:
+        yield Remark(str(say.changed_files()), check.changed_files)
+    if check.before and check.after and check.before != check.after:
+        yield Remark(str(say.counts(before=check.before, after=check.after)))
+    if check.agent_reason:
+        yield Remark(str(say.agent_reason()), quote=check.agent_reason)
+    elif check.outcome is EarlierTestsOutcome.FAIL:
+        yield Remark(str(say.no_agent_reason()))
+
+
+def _word_objections(review: ModelReview, language: Language) -> Iterator[Remark]:
+    say = TEXTS[language]
+    for finding in review.findings:
+        yield Remark(str(say.finding()), (finding.place,) if finding.place else (), finding.text)
+    yield from _word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
+    if review.objection:
+        yield Remark(str(say.objection()), quote=review.objection)
+
+
+def _word_answers(answers: Iterable[CriterionAnswer], language: Language) -> Iterator[Remark]:
+    for answer in answers:
+        words = str(TEXTS[language].answer(status=answer.status.value))
+        yield Remark(words, tuple(filter(None, (answer.criterion, answer.place))), answer.reason)
