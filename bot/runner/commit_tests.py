@@ -3,8 +3,10 @@
 import hashlib
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
+
+import msgspec
 
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -13,6 +15,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_o
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.system.files import remove_file
+from bot.toolchains.suites.conventions import RunReport
 
 MAX_REMEMBERED_PASSES = 500
 """The number of passed tests that the runner remembers for each repository."""
@@ -34,6 +37,23 @@ class CommandFailure:
         return self.ending.command in self.job.link.commands
 
 
+@dataclass(frozen=True, slots=True)
+class SuiteRun:
+    """The result of a run of the tests."""
+
+    failure: CommandFailure | None = None
+    report: RunReport = field(default_factory=RunReport)
+    output: str = ""
+    """The end of what the test commands wrote, with secrets masked."""
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the tests have started, and have ended by themselves."""
+        return not self.failure or not (
+            self.failure.is_set_up or self.failure.ending.kind == "limit"
+        )
+
+
 async def run_set_up(job: launch.LaunchJob, surroundings: Surroundings) -> CommandFailure | None:
     ending = await supervise.run_setup(job)
     if ending.kind == "exited":
@@ -42,9 +62,10 @@ async def run_set_up(job: launch.LaunchJob, surroundings: Surroundings) -> Comma
     return CommandFailure(job, ending, is_set_up=True, unreadable=unreadable)
 
 
-async def run_test_commands(job: launch.LaunchJob) -> CommandFailure | None:
+async def run_test_commands(job: launch.LaunchJob) -> SuiteRun:
     ending = await supervise.run_tests(job)
-    return None if ending.kind == "exited" else CommandFailure(job, ending, is_set_up=False)
+    failure = None if ending.kind == "exited" else CommandFailure(job, ending, is_set_up=False)
+    return SuiteRun(failure, ending.report, ending.test_output)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,24 +82,41 @@ class CommitTester:
     async def test_unless_passed(
         self, target: CheckoutTarget, surroundings: Surroundings
     ) -> CommandFailure | None:
+        """Return the failure of :meth:`run_unless_passed`, if there is one."""
+        return (await self.run_unless_passed(target, surroundings)).failure
+
+    async def run_unless_passed(
+        self, target: CheckoutTarget, surroundings: Surroundings
+    ) -> SuiteRun:
         """Run set-up and tests on ``target``, unless they have passed on the same files, base and siblings."""
         marker = await self._locate_pass_marker(target, surroundings)
-        if marker.exists():
+        if run := _read_pass(marker):
             add_to_log(self.log, f"=== the files of {target.commit[:12]} have passed already")
-            return None
+            return run
         add_to_log(self.log, f"=== a fresh checkout of {target.commit[:12]}")
-        failure = await self.test(target, surroundings)
-        if failure is None:
-            _remember_pass(marker)
-        return failure
+        run = await self._run(target, surroundings, with_tests=True)
+        if run.failure is None:
+            _remember_pass(marker, run)
+        return run
+
+    async def recall_pass(
+        self, target: CheckoutTarget, surroundings: Surroundings
+    ) -> SuiteRun | None:
+        """Return the run in which ``target`` has passed, if it is remembered."""
+        return _read_pass(await self._locate_pass_marker(target, surroundings))
 
     async def test(
         self, target: CheckoutTarget, surroundings: Surroundings, *, with_tests: bool = True
     ) -> CommandFailure | None:
         """Run the set-up on ``target``, and the tests if ``with_tests``. Return the failure, if there is one."""
+        return (await self._run(target, surroundings, with_tests=with_tests)).failure
+
+    async def _run(
+        self, target: CheckoutTarget, surroundings: Surroundings, *, with_tests: bool
+    ) -> SuiteRun:
         async with self.check_out(target, surroundings) as (_, job):
             failure = await run_set_up(job, surroundings)
-            return await run_test_commands(job) if with_tests and not failure else failure
+            return await run_test_commands(job) if with_tests and not failure else SuiteRun(failure)
 
     @asynccontextmanager
     async def check_out(
@@ -103,7 +141,7 @@ class CommitTester:
             yield checkout, job
 
     async def _locate_pass_marker(self, target: CheckoutTarget, surroundings: Surroundings) -> Path:
-        """Return the file whose existence says that these commands have passed under these conditions.
+        """Return the file which says that these commands have passed under these conditions.
 
         Its name depends on the commit's files and not on its id, which is new each time the commit is built.
         """
@@ -126,11 +164,19 @@ class CommitTester:
         return clone.folder / "passed" / hashlib.sha256(ascii(conditions).encode()).hexdigest()[:32]
 
 
-def _remember_pass(marker: Path) -> None:
+def _read_pass(marker: Path) -> SuiteRun | None:
+    """Read a remembered pass. The empty marker of an earlier version has no counts, so its test is repeated."""
+    with suppress(OSError, msgspec.DecodeError):
+        report, output = msgspec.json.decode(marker.read_bytes(), type=tuple[RunReport, str])
+        return SuiteRun(report=report, output=output)
+    return None
+
+
+def _remember_pass(marker: Path, run: SuiteRun) -> None:
     """Create ``marker``, and remove the oldest ones. If that fails, the test is only repeated."""
     with suppress(OSError):
         marker.parent.mkdir(exist_ok=True)
-        marker.touch()
+        marker.write_bytes(msgspec.json.encode((run.report, run.output)))
         oldest_first = sorted(marker.parent.iterdir(), key=lambda path: path.stat().st_mtime)
         for old_marker in oldest_first[:-MAX_REMEMBERED_PASSES]:
             remove_file(old_marker)

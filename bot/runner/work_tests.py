@@ -1,6 +1,6 @@
 """Sets the workspace of an attempt up, and tests the commit that would publish its work."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import EarlierTestsCheck
@@ -8,7 +8,15 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.claim import AttemptClaim
-from bot.runner.commit_tests import CommandFailure, CommitTester, run_set_up, run_test_commands
+from bot.runner.commit_tests import (
+    CommandFailure,
+    CommitTester,
+    SuiteRun,
+    run_set_up,
+    run_test_commands,
+)
+from bot.runner.earlier_tests.runs import ExtraRuns
+from bot.runner.earlier_tests.work_check import WorkChecker
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.git.workspace import Workspace
@@ -16,6 +24,8 @@ from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
+from bot.text.agent_reports import find_reason_for_changed_tests
+from bot.toolchains.suites.conventions import RunReport
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,30 +98,68 @@ class WorkTester:
         target = CheckoutTarget(
             name_test_checkout(self._job.number), workspace.branch, commit, base
         )
-        failure = await self._commit_tester.test_unless_passed(target, surroundings)
+        extra_runs = ExtraRuns(self._commit_tester, target, surroundings, workspace)
+        run = await self._commit_tester.run_unless_passed(target, surroundings)
+        failure = run.failure
         if failure is None:
-            return PassedWork(surroundings)
+            return await self._describe_pass(run, extra_runs)
         await self._claim.ensure_still_valid()
         if failure.is_set_up:
             return await self._blame.judge_set_up(workspace, failure) or _blame_work(failure)
         base_failure = await self._blame.test_base(workspace)
         if base_failure is None:
             return _blame_work(failure)
-        return await self._test_in_workspace(workspace, surroundings, base_failure)
+        return await self._test_in_workspace(extra_runs, base_failure)
 
     async def _test_in_workspace(
-        self, workspace: Workspace, surroundings: Surroundings, base_failure: CommandFailure
+        self, extra_runs: ExtraRuns, base_failure: CommandFailure
     ) -> PassedWork | AttemptResult:
         """Test the work where the agent did it, since the tests may need what it installed, or ignored files."""
+        workspace = extra_runs.workspace
+        surroundings = extra_runs.surroundings
         add_to_log(self._commit_tester.log, "=== the agent's workspace, since the base fails too")
         if result := await self.set_up_workspace(workspace, surroundings):
             return result
+        job = self.build_launch_job(workspace, surroundings)
         async with workspace.discard_test_writes():
-            failure = await run_test_commands(self.build_launch_job(workspace, surroundings))
-        if failure is None:
-            return PassedWork(surroundings, only_in_workspace=True)
-        fault = await self._blame.judge_tests(workspace, failure, base_failure)
-        return fault or _blame_work(failure)
+            run = await run_test_commands(job)
+        if run.failure is None:
+            return await self._describe_pass(run, replace(extra_runs, workspace_job=job))
+        fault = await self._blame.judge_tests(workspace, run.failure, base_failure)
+        return fault or _blame_work(run.failure)
+
+    async def _describe_pass(self, run: SuiteRun, extra_runs: ExtraRuns) -> PassedWork:
+        """Return the result of work that has passed ``run``, together with what the earlier tests say."""
+        check = await self._check_earlier_tests(run, extra_runs)
+        if check and check.changed_files and not check.agent_reason:
+            summary = self._parts.get_agent_summary(self._job).read_text(self._job.turn)
+            check = replace(check, agent_reason=find_reason_for_changed_tests(summary))
+        return PassedWork(
+            extra_runs.surroundings,
+            only_in_workspace=extra_runs.workspace_job is not None,
+            earlier_tests=check,
+            test_output=run.output,
+        )
+
+    async def _check_earlier_tests(
+        self, run: SuiteRun, extra_runs: ExtraRuns
+    ) -> EarlierTestsCheck | None:
+        job = self._job
+        workspace = extra_runs.workspace
+        if not self._parts.profile.test_commands_for(job.repository):
+            return None
+        if extra_runs.target.commit != workspace.commit:
+            return await WorkChecker(job, extra_runs, extra_runs.target.commit, run.report).check()
+        # No commit was built, since GitHub has the work already.
+        commit = workspace.published_commit
+        push = job.earlier_push if job.earlier_push and job.earlier_push.commit == commit else None
+        if push and push.proof and push.proof.earlier_tests:
+            return push.proof.earlier_tests
+        if job.turn and not push:
+            return None
+        is_tested = commit == workspace.commit  # Other issues may have joined since.
+        report = run.report if is_tested else RunReport(had_no_test=run.report.had_no_test)
+        return await WorkChecker(job, extra_runs, commit, report).check()
 
 
 def _blame_work(failure: CommandFailure) -> AttemptResult:

@@ -11,12 +11,12 @@ from asyncio.subprocess import PIPE
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import closing, suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
 from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace
-from bot.runner.agents.log import ProgramLog
+from bot.runner.agents.log import TAIL_CHARACTERS, ProgramLog
 from bot.runner.agents.output import (
     MAX_EVENT_BYTES,
     READERS_BY_FORMAT,
@@ -25,12 +25,15 @@ from bot.runner.agents.output import (
     OutputReader,
     classify_error,
 )
+from bot.runner.agents.suite_output import SuiteOutput
 from bot.runner.agents.summary import SummaryStore
 from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import shell_join
+from bot.toolchains.suites.conventions import RunReport
+from bot.toolchains.suites.output import add_reports, read_test_output
 from bot.toolchains.toolchain import Command
 
 if TYPE_CHECKING:
@@ -45,6 +48,8 @@ _LINGER_SECONDS = 30
 _DRAIN_SECONDS = 5
 """How long to wait for the remaining output of a program that has ended."""
 _CLEANUP_TIMEOUT_SECONDS = 30
+_NO_TEST_EXIT_CODE = 5
+"""The code with which pytest and unittest exit if they find no test."""
 _EXIT_DESCRIPTIONS: dict[ExitKind, str] = {
     "exited": "finished",
     "crashed": "reported an error",
@@ -66,6 +71,11 @@ class ProgramEnding:
     """The end of the log. It must not be shown on GitHub."""
     command: Command = ()
     """The set-up or test command that ended, without the wrapper."""
+    exit_code: int | None = None
+    report: RunReport = field(default_factory=RunReport)
+    """What the output of the test commands says about their tests."""
+    test_output: str = ""
+    """The end of what the test commands wrote, without their wrapper, their folder and secrets."""
 
 
 @dataclass
@@ -141,14 +151,34 @@ async def run_setup(job: LaunchJob) -> ProgramEnding:
 async def run_tests(job: LaunchJob) -> ProgramEnding:
     """Run the repository's test commands until one fails.
 
-    The ending's kind is ``exited`` if each command succeeded, or if there is none.
+    The ending's kind is ``exited`` if each command succeeded or found no test, or if there is none.
     """
-    return await run_commands(
-        job, "the test command", job.profile.test_commands_for(job.repository)
-    )
+    ending = ProgramEnding("exited")
+    reports = []
+    tail = ""
+    for command in job.profile.test_commands_for(job.repository):
+        output = SuiteOutput()
+        ending = await run_commands(job, "the test command", (command,), output)
+        text = await asyncio.to_thread(output.read_text, job)
+        report = await asyncio.to_thread(
+            read_test_output, text, command, is_complete=output.is_complete
+        )
+        tail = (tail + text)[-TAIL_CHARACTERS:]
+        reports.append(report)
+        if (
+            ending.kind == "crashed"
+            and ending.exit_code == _NO_TEST_EXIT_CODE
+            and report.had_no_test
+        ):
+            ending = replace(ending, kind="exited")
+        if ending.kind != "exited":
+            break
+    return replace(ending, report=add_reports(reports), test_output=tail) if reports else ending
 
 
-async def run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...]) -> ProgramEnding:
+async def run_commands(
+    job: LaunchJob, name: str, commands: tuple[Command, ...], output: SuiteOutput | None = None
+) -> ProgramEnding:
     """Run ``commands`` in order until one fails, and return the last ending. ``name`` names them in messages."""
     ending = ProgramEnding("exited")
     for command in commands:
@@ -159,7 +189,9 @@ async def run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...])
             run = _SupervisedProgram(job, name, job.wrap_command(command), None, progress)
         except ProgramNotInWorkspace as error:
             return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command)
-        ending = replace(await run.run(run.wait_for_exit), command=command)
+        run.suite_output = output
+        ending = await run.run(run.wait_for_exit)
+        ending = replace(ending, command=command, exit_code=run.process.returncode)
         if ending.kind != "exited":
             break
     return ending
@@ -219,6 +251,7 @@ class _SupervisedProgram:
     max_silence_seconds: float | None = None
     session: "AcpSession | None" = None
     is_cleanup = False
+    suite_output: SuiteOutput | None = None
 
     def __init__(
         self,
@@ -430,6 +463,8 @@ class _SupervisedProgram:
         """Write the texts that are not ``None`` to the log, and keep the last line in the progress."""
         if lines := [text.removesuffix("\r") for text in texts if text is not None]:
             self._progress.line = self._log.append_text("\n".join(lines)) or self._progress.line
+            if self.suite_output:
+                self.suite_output.add_lines(lines)
 
 
 def _format_duration(seconds: float) -> str:

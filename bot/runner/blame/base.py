@@ -8,7 +8,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.commit_tests import CommandFailure, CommitTester
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
-from bot.runner.libraries.surroundings import gather_surroundings
+from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 
 
@@ -25,10 +25,21 @@ async def run_checks_on_base(
     An earlier pass does not count, since the question is whether the base works now. Raises Outage, OSError and
     CannotStart. Without ``siblings``, it fetches the newest.
     """
+    surroundings = await gather_base_surroundings(parts, base, siblings)
+    add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
+    tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log)
+    target = CheckoutTarget("base", base.branch, base.commit, base)
+    return await tester.test(target, surroundings, with_tests=with_tests)
+
+
+async def gather_base_surroundings(
+    parts: RunnerParts, base: BaseCommit, siblings: Sequence[Sibling] | None = None
+) -> Surroundings:
+    """Gather the surroundings in which ``base`` is tested. Without ``siblings``, it fetches the newest."""
     if siblings is None:
         fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
         siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
-    surroundings = await gather_surroundings(
+    return await gather_surroundings(
         parts,
         base.repository,
         base.remote,
@@ -36,10 +47,6 @@ async def run_checks_on_base(
         siblings,
         with_stand_ins=base.with_stand_ins,
     )
-    add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
-    tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log)
-    target = CheckoutTarget("base", base.branch, base.commit, base)
-    return await tester.test(target, surroundings, with_tests=with_tests)
 
 
 def describe_failed_command(failure: CommandFailure) -> FailedCommand:

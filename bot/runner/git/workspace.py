@@ -516,13 +516,15 @@ class Workspace:
         return await self._clone.read_pull_template(self._record.base)
 
     @asynccontextmanager
-    async def discard_test_writes(self) -> AsyncIterator[None]:
+    async def discard_test_writes(self, commit: str = "") -> AsyncIterator[None]:
         """Discard the files that are written inside the block, except those that git ignores.
 
-        Use this around the tests, after :meth:`collect_changes`.
+        Use this around the tests, after :meth:`collect_changes`. With ``commit``, the block sees its files.
         """
-        async with self._run_locked_step("test"):
+        async with self._run_locked_step("test") as git:
             self._save_record(busy=True)
+            if commit:
+                await (await self._open_tree(git)).check_out(commit, clean=False)
         yield
         async with self._run_locked_step("clean up after the tests of") as git:
             await self._sync_tree_and_record(git)

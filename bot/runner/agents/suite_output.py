@@ -1,0 +1,31 @@
+"""Collects the output of a test command, since counts and names may be anywhere in it."""
+
+from collections import deque
+from collections.abc import Sequence
+
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import strip_control_characters
+
+MAX_OUTPUT_CHARACTERS = 5_000_000
+"""The number of characters that are kept from the end of the output."""
+
+
+class SuiteOutput:
+    """What one test command has written."""
+
+    def __init__(self) -> None:
+        self._lines = deque[str]()
+        self._characters = 0
+        self.is_complete = True
+
+    def add_lines(self, lines: Sequence[str]) -> None:
+        self._lines += lines
+        self._characters += sum(map(len, lines)) + len(lines)
+        while self._characters > MAX_OUTPUT_CHARACTERS:
+            self._characters -= len(self._lines.popleft()) + 1
+            self.is_complete = False
+
+    def read_text(self, job: LaunchJob) -> str:
+        """Return the output without the secrets and the folder of ``job``."""
+        text = strip_control_characters("".join(f"{line}\n" for line in self._lines))
+        return job.secrets.mask(text).replace(str(job.workspace), ".")

@@ -1,0 +1,93 @@
+"""Runs the earlier tests on the code of a commit, and decides what their result says about that commit."""
+
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+
+from bot.frozen import replace
+from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
+from bot.runner.commit_tests import SuiteRun
+from bot.runner.earlier_tests.tree import build_earlier_commit, read_earlier_suite
+from bot.runner.git.program import Git
+from bot.toolchains.suites.conventions import RunReport
+from bot.toolchains.toolchain import Command
+
+
+def get_counts(report: RunReport) -> SuiteCounts | None:
+    counts = report.counts
+    if counts is None:
+        return None
+    return SuiteCounts(passed=counts.passed, skipped=counts.skipped, failed=counts.failed)
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierTestsChecker:
+    """Checks commits of the repository to which ``git`` is bound."""
+
+    git: Git
+    commands: Sequence[Command]
+    run_suite: Callable[[str], Awaitable[SuiteRun | None]]
+    """Runs ``commands`` on a commit. It returns ``None`` if that is not possible."""
+    run_base: Callable[[], Awaitable[SuiteRun | None]] | None
+    """Runs them on the base branch. Without it, a failure there excuses nothing."""
+    is_turned_off: bool = False
+
+    async def check(self, before: str, commit: str, own_report: RunReport) -> EarlierTestsCheck:
+        """Run the tests of ``before`` on the code of ``commit``, if that has changed them.
+
+        ``own_report`` is that of the commit's own tests. Raises Outage and OSError.
+        """
+        suite = await read_earlier_suite(self.git, before, commit, self.commands)
+        if not suite.changed_files:
+            check = EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED)
+        elif self.is_turned_off:
+            check = EarlierTestsCheck(EarlierTestsOutcome.TURNED_OFF)
+        else:
+            earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
+            check = await self._try_tests(earlier_commit)
+        changed_files = suite.changed_files
+        if suite.untold_files and has_passed(check):
+            check = replace(check, outcome=EarlierTestsOutcome.CANNOT_TELL)
+            changed_files = suite.untold_files
+        return replace(
+            check,
+            changed_files=tuple(changed_files),
+            after=get_counts(own_report),
+            had_no_test=own_report.had_no_test,
+            adds_no_test=suite.changes_code and not suite.adds_test,
+        )
+
+    async def _try_tests(self, earlier_commit: str) -> EarlierTestsCheck:
+        """Run the tests of ``earlier_commit``. Only a failure that is new and that happens twice counts."""
+        first = _describe_run(await self.run_suite(earlier_commit))
+        if first.outcome is not EarlierTestsOutcome.FAIL:
+            return first
+        second = _describe_run(await self.run_suite(earlier_commit))
+        if has_passed(second):
+            return second
+        failed_tests = first.failed_tests
+        if failed_tests and second.failed_tests:
+            failed_tests = tuple(name for name in failed_tests if name in second.failed_tests)
+            if not failed_tests:
+                return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+        # The parent would excuse too much: a repair often begins with tests that the issue's own code fails.
+        on_base = _describe_run(await self.run_base() if self.run_base else None)
+        new_failures = tuple(name for name in failed_tests if name not in on_base.failed_tests)
+        is_failure_new = bool(new_failures and on_base.failed_tests)
+        if on_base.outcome is EarlierTestsOutcome.FAIL and not is_failure_new:
+            return EarlierTestsCheck(EarlierTestsOutcome.FAILED_BEFORE, failed_tests)
+        return EarlierTestsCheck(EarlierTestsOutcome.FAIL, new_failures)
+
+
+def has_passed(check: EarlierTestsCheck) -> bool:
+    """Return whether the earlier tests are known to pass, be it because they are unchanged."""
+    return check.outcome in (EarlierTestsOutcome.PASS, EarlierTestsOutcome.NOT_NEEDED)
+
+
+def _describe_run(run: SuiteRun | None) -> EarlierTestsCheck:
+    if run is None or not run.is_complete:
+        return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+    if run.failure:
+        return EarlierTestsCheck(EarlierTestsOutcome.FAIL, tuple(run.report.failing))
+    had_no_test = run.report.had_no_test
+    outcome = EarlierTestsOutcome.NOT_NEEDED if had_no_test else EarlierTestsOutcome.PASS
+    return EarlierTestsCheck(outcome, before=get_counts(run.report))

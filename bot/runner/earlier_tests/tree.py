@@ -1,0 +1,94 @@
+"""Builds a scratch commit that has new code and the earlier tests. No ref names it, so it is never pushed."""
+
+import asyncio
+from collections.abc import Collection, Mapping, Sequence
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+
+from bot.runner.git.diff import read_blob_contents, read_blob_sizes, read_diff
+from bot.runner.git.program import Git, split_nul_separated
+from bot.toolchains.suites.change import Change, CommitFiles
+from bot.toolchains.suites.earlier import EarlierSuite, list_unread_files, plan_earlier_suite
+from bot.toolchains.toolchain import Command
+
+MAX_READ_BYTES = 2_000_000
+"""The size above which a file is judged by its path alone."""
+_SCRATCH_AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
+
+
+class TreeEntry(NamedTuple):
+    """A file of a commit."""
+
+    mode: str
+    object_id: str
+
+
+async def read_earlier_suite(
+    git: Git, before: str, commit: str, commands: Sequence[Command]
+) -> EarlierSuite:
+    """Read what ``commit`` has changed about the tests that ``commands`` ran in ``before``. Raises Outage."""
+    old_entries = await read_entries(git, before)
+    new_entries = await read_entries(git, commit)
+    changed = [*await read_diff(git, before, commit)]
+    old_contents: dict[str, bytes] = {}
+    new_contents: dict[str, bytes] = {}
+    while True:
+        change = Change(
+            before=CommitFiles({*old_entries}, old_contents),
+            after=CommitFiles({*new_entries}, new_contents),
+            changed=changed,
+            commands=commands,
+        )
+        unread = await asyncio.to_thread(list_unread_files, change)
+        if not unread:
+            return await asyncio.to_thread(plan_earlier_suite, change)
+        old_contents |= await _read_contents(git, old_entries, unread)
+        new_contents |= await _read_contents(git, new_entries, unread)
+
+
+async def build_earlier_commit(git: Git, before: str, commit: str, suite: EarlierSuite) -> str:
+    """Return a commit with the code of ``commit`` and the tests of ``before``. Raises Outage and OSError."""
+    old_entries = await read_entries(git, before)
+    entries: dict[str, TreeEntry | None] = dict.fromkeys(suite.removed)
+    entries |= {path: old_entries[path] for path in suite.restored}
+    for path, content in suite.edits.items():
+        text = content.decode(errors="surrogateescape")
+        object_id = await git("hash-object", "-w", "--stdin", stdin=text)
+        entries[path] = TreeEntry("100644", object_id.strip())
+    return await replace_entries(git, commit, entries)
+
+
+async def read_entries(git: Git, commit: str) -> dict[str, TreeEntry]:
+    """Read all files of ``commit``, by path."""
+    entries = {}
+    for row in split_nul_separated(await git("ls-tree", "-r", "-z", commit)):
+        header, _, path = row.partition("\t")
+        mode, _, object_id = header.split(" ")
+        entries[path] = TreeEntry(mode, object_id)
+    return entries
+
+
+async def replace_entries(git: Git, commit: str, entries: Mapping[str, TreeEntry | None]) -> str:
+    """Return a child of ``commit`` that has ``entries``. ``None`` removes a path."""
+    absent = TreeEntry("0", "0" * len(commit))
+    rows = (f"{' '.join(entry or absent)}\t{path}\0" for path, entry in entries.items())
+    with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+        index_file = str(Path(folder, "index"))
+        index_git = git.in_folder(git.folder or Path(folder), GIT_INDEX_FILE=index_file)
+        await index_git("read-tree", commit)
+        await index_git("update-index", "-z", "--index-info", stdin="".join(rows))
+        tree = (await index_git("write-tree")).strip()
+    options = ("--no-gpg-sign", "-p", commit, "-m", "The earlier tests")
+    return (await git.with_settings(_SCRATCH_AUTHOR)("commit-tree", *options, tree)).strip()
+
+
+async def _read_contents(
+    git: Git, entries: Mapping[str, TreeEntry], paths: Collection[str]
+) -> dict[str, bytes]:
+    """Read ``paths``. One that is absent or huge is empty."""
+    ids = {path: entries[path].object_id for path in paths if path in entries}
+    sizes = await read_blob_sizes(git, ids.values())
+    small_ids = [object_id for object_id, size in sizes.items() if size <= MAX_READ_BYTES]
+    contents = await read_blob_contents(git, small_ids) if small_ids else {}
+    return {path: contents.get(ids.get(path, ""), b"") for path in paths}
