@@ -24,7 +24,6 @@ from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
-from bot.text.agent_reports import find_reason_for_changed_tests
 from bot.toolchains.suites.conventions import RunReport
 
 
@@ -132,8 +131,10 @@ class WorkTester:
         """Return the result of work that has passed ``run``, together with what the earlier tests say."""
         check = await self._check_earlier_tests(run, extra_runs)
         if check and check.changed_files and not check.agent_reason:
-            summary = self._parts.get_agent_summary(self._job).read_text(self._job.turn)
-            check = replace(check, agent_reason=find_reason_for_changed_tests(summary))
+            summary = self._parts.get_agent_summary(self._job)
+            check = replace(
+                check, agent_reason=summary.read_reason_for_changed_tests(self._job.turn)
+            )
         return PassedWork(
             extra_runs.surroundings,
             only_in_workspace=extra_runs.workspace_job is not None,
@@ -158,7 +159,7 @@ class WorkTester:
         if job.turn and not push:
             return None
         is_tested = commit == workspace.commit  # Other issues may have joined since.
-        report = run.report if is_tested else RunReport(had_no_test=run.report.had_no_test)
+        report = run.report if is_tested or run.report.had_no_test else RunReport()
         return await WorkChecker(job, extra_runs, commit, report).check()
 
 

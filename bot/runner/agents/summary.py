@@ -7,7 +7,7 @@ from pathlib import Path
 from bot.config.plain_text import decode_leniently
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import make_private_folder
-from bot.text.agent_reports import AgentReport, read_agent_report
+from bot.text.agent_reports import AgentReport, find_reason_for_changed_tests, read_agent_report
 
 _MAX_SUMMARY_BYTES = 200_000
 
@@ -24,14 +24,20 @@ class SummaryStore:
         self._message_file = folder / "final-message"
         self._turn_file = folder / "summary-turn"
         self._decisions_file = folder / "earlier-decisions"
+        self._reason_file = folder / "earlier-reason"
 
     def begin_turn(self, turn: int, *, continues_work: bool = False) -> None:
         """Delete the last summary, and record the number of the turn that the next summary will describe.
 
-        If the next agent ``continues_work`` of earlier ones, their decisions are kept, since they are in that work.
+        If the next agent ``continues_work`` of earlier ones, their decisions and their reason for changing tests are
+        kept, since they are about that work.
         """
         make_private_folder(self._turn_file.parent)
         decisions = self.read_report(turn).decisions if continues_work else ()
+        reason = self.read_reason_for_changed_tests(turn) if continues_work else ""
+        remove_file(self._reason_file)
+        if reason:
+            self._reason_file.write_bytes(reason.encode(errors="replace"))
         remove_file(self._decisions_file)  # The agent may have put a link there.
         self._decisions_file.write_bytes(AgentReport(decisions, "").to_text().encode())
         remove_file(self._message_file)
@@ -56,6 +62,12 @@ class SummaryStore:
         return read_agent_report(
             f"{_read_file(self._decisions_file)}\n\n{self.read_text(turn)}".strip()
         )
+
+    def read_reason_for_changed_tests(self, turn: int) -> str:
+        """Return why tests were changed in ``turn``, in the words of the last agent that has said so."""
+        if _read_file(self._turn_file) != str(turn):
+            return ""
+        return find_reason_for_changed_tests(self.read_text(turn)) or _read_file(self._reason_file)
 
 
 def _read_file(path: Path) -> str:
