@@ -44,6 +44,7 @@ from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.observed import DecisionObservations
+from bot.record.plain import to_plain
 from bot.system.clock import wall_clock
 from bot.vocabulary import Permission, UserId
 
@@ -205,9 +206,10 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
         if isinstance(message, PlanShown):
             report = fetch_bot_report(environment)
             live = read_live_facts(report)
-            reply["review"] = describe_review(message.item, audience, audience.language, live)
+            review = describe_review(message.item, audience, audience.language, live)
             if report is not STOPPED_BOT_REPORT:
-                add_current_checks(reply["review"], environment)
+                add_current_checks(review, environment)
+            reply["review"] = to_plain(review)
         if not ledger.state.applied:
             print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
         return reply

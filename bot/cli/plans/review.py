@@ -4,26 +4,37 @@ from collections.abc import Iterator, Mapping
 
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.verdicts import (
+    format_plan_review,
+    format_reasons,
+    format_remarks,
+    format_review_cost,
+)
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.checks.plan import SHORT_SHA_LENGTH
-from bot.features.checks.review import Json
-from bot.features.merging.arguments import JudgeChecks
+from bot.features.checks.review_data import (
+    DeliveryReview,
+    IssueReview,
+    MergeProgress,
+    NamedItem,
+    PassConditions,
+    PullReview,
+    Review,
+    UnchangedIssue,
+)
+from bot.features.merging.arguments import CheckSummary, JudgeChecks
 from bot.features.merging.operations import CHECKS_OPERATION
-from bot.record.plain import to_plain
+from bot.features.runs.verdicts.rule import Verdict
+from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
 
 CHECKS_TIMEOUT_SECONDS = 15
-_FLAW_SENTENCES = {
-    "changes_requested": "Changes are requested.",
-    "has_conflict": "It has a conflict with its base.",
-    "needs_retest": "It is to be tested again, since what it builds on has changed.",
-}
 
 
-def add_current_checks(review: Json, environment: Mapping[str, str]) -> None:
+def add_current_checks(review: Review, environment: Mapping[str, str]) -> None:
     """Replace the stored results in ``review`` with the checks as the running bot would judge them for a merge."""
-    rows = review["pull_requests"]
-    pulls = tuple(f"{row['item']['repository']}#{row['item']['number']}" for row in rows)
+    rows = review.pull_requests
+    pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in rows)
     environment = {**environment, "ECOS_REQUEST_DEADLINE": str(CHECKS_TIMEOUT_SECONDS)}
     try:
         judged = call_as_operator(environment, CHECKS_OPERATION, JudgeChecks(pulls))
@@ -31,132 +42,176 @@ def add_current_checks(review: Json, environment: Mapping[str, str]) -> None:
         return  # The stored results stay, and are marked as such. An older bot lacks the operation.
     for row, summary in zip(rows, judged.summaries, strict=True):
         if summary:
-            row["checks"] = to_plain(summary)
+            row.checks = summary
 
 
-def show_review(review: Json) -> None:
-    """Print the review of a plan that ``describe_review`` built: each pull request, and the work that is missing."""
-    for harm in review["harmed_branches"]:
-        print_safe_text(f"\n{harm}")
-    for pull in review["pull_requests"]:
+def show_review(document: object) -> None:
+    """Print the JSON of a ``Review``: what is doubtful, each pull request, and the work that is missing."""
+    review = from_plain(Review, document)
+    _show_doubts(review)
+    for pull in review.pull_requests:
         print_safe_text("\n".join(("", *_describe_pull(pull))))
-    if review["decisions"]:
+    _show_work_left_out(review)
+
+
+def _show_doubts(review: Review) -> None:
+    for harm in review.harmed_branches:
+        print_safe_text(f"\n{harm}")
+    if review.plan_review:
+        print_safe_text("\n".join(("", *format_plan_review(review.plan_review))))
+    _show_verdicts(review, Verdict.WORTH_A_LOOK)
+    if review.decisions:
         print_safe_text("\nDecisions to review, in the agents' own words:")
-    for decision in review["decisions"]:
-        print_safe_text(f"  {decision['item']['name']} > {decision['agent_decision']}")
-    if review["unchanged"]:
+    for decision in review.decisions:
+        print_safe_text(f"  {decision.item.name} > {decision.agent_decision}")
+    if review.unchanged:
         print_safe_text("\nNo change needed, say the agents. Confirm each before you merge:")
-    for issue in review["unchanged"]:
+    for issue in review.unchanged:
         print_safe_text("\n".join(_describe_unchanged_issue(issue)))
-    if review["dropped"]:
+    _show_verdicts(review, Verdict.NOT_CHECKED)
+
+
+def _show_verdicts(review: Review, result: Verdict) -> None:
+    rows = [row for row in review.verdicts if row.verdict.result is result]
+    if rows:
+        print_safe_text(f"\n{rows[0].verdict.words.capitalize()}:")
+    for row in rows:
+        heading = f"  {_format_item(row.item)}, in {row.pull_request.name}"
+        print_safe_text("\n".join((heading, *format_reasons(row.verdict))))
+
+
+def _show_work_left_out(review: Review) -> None:
+    if review.dropped:
         print_safe_text("\nDropped:")
-    for issue in review["dropped"]:
-        print_safe_text(f"  {_format_item(issue)}")
-    if review["missing"] or review["lines_without_issue"]:
+    for item in review.dropped:
+        print_safe_text(f"  {_format_item(item)}")
+    if review.missing or review.lines_without_issue:
         print_safe_text("\nStill missing:")
-    for issue in review["missing"]:
-        reasons = "; ".join(issue["reasons"]) or "nobody has begun it"
-        if issue["has_unread_pull"]:
+    for issue in review.missing:
+        reasons = "; ".join(issue.reasons) or "nobody has begun it"
+        if issue.has_unread_pull:
             reasons = "ecos has not read its pull request yet"
-        print_safe_text(f"  {_format_item(issue['item'])}: {issue['status']} ({reasons})")
-        if issue["turn"] and not issue["has_unread_pull"]:
-            print_safe_text(f"    {issue['turn']['words']}")
-    for line in review["lines_without_issue"]:
+        print_safe_text(f"  {_format_item(issue.item)}: {issue.status} ({reasons})")
+        if issue.turn and not issue.has_unread_pull:
+            print_safe_text(f"    {issue.turn['words']}")
+    for line in review.lines_without_issue:
         print_safe_text(f"  {line}: no issue yet")
-    if review["uncounted"]:
+    if review.uncounted:
         print_safe_text(
-            f"\nCheckboxes outside the total: {review['uncounted_ticked']} of {review['uncounted']} ticked"
+            f"\nCheckboxes outside the total: {review.uncounted_ticked} of {review.uncounted} ticked"
         )
 
 
-def _describe_unchanged_issue(issue: Json) -> Iterator[str]:
-    yield f"  {_format_item(issue['item'])}"
-    for line in issue["agent_reason"].splitlines():
+def _describe_unchanged_issue(issue: UnchangedIssue) -> Iterator[str]:
+    yield f"  {_format_item(issue.item)}"
+    for line in issue.agent_reason.splitlines():
         yield f"    > {line}"
-    command = f'ecos answer "{issue["item"]["name"]}"'
+    command = f'ecos answer "{issue.item.name}"'
     yield f"    `{command} --confirm` closes it. `{command} TEXT` gives it back to an agent."
 
 
-def _describe_pull(pull: Json) -> Iterator[str]:
-    yield f"{_format_item(pull['item'])}, by {pull['by']}"
-    yield f"  Checks: {_describe_checks(pull['checks'])}"
-    if pull["merge"]:
-        yield f"  {_describe_merge(pull['merge'], pull['item']['name'])}"
-    if pull["pins"] and not (pull["merge"] and pull["merge"]["words"] in pull["pins"]["words"]):
-        yield f"  {pull['pins']['words']}"
-    if pull["has_unread_push"]:
+def _describe_pull(pull: PullReview) -> Iterator[str]:
+    yield f"{_format_item(pull.item)}, by {pull.by}"
+    yield f"  Checks: {_describe_checks(pull.checks)}"
+    if pull.merge:
+        yield f"  {_describe_merge(pull.merge, pull.item.name)}"
+    if pull.pins and not (pull.merge and pull.merge.words in pull.pins.words):
+        yield f"  {pull.pins.words}"
+    if pull.has_unread_push:
         yield "  A runner has pushed a newer commit, which ecos has not read yet."
-    if pull["has_untested_commits"]:
-        repository = pull["item"]["url"].rsplit("/", 2)[0]
-        address = f"{repository}/pull/{pull['item']['number']}/commits"
+    if pull.has_untested_commits:
+        repository = pull.item.url.rsplit("/", 2)[0]
+        address = f"{repository}/pull/{pull.item.number}/commits"
         yield f"  It has commits that no runner tested. Read them: {address}"
-    yield from (f"  {words}" for flaw, words in _FLAW_SENTENCES.items() if pull[flaw])
-    for issue in pull["issues"]:
-        yield f"  {_format_item(issue['item'])}"
-        for criterion in issue["criteria"]:
-            yield f"    Criterion: {criterion}"
-        for delivery in issue["deliveries"]:
-            yield from _describe_delivery(delivery)
-    for pin_commit in pull["pin_commits"]:
-        moved = ", ".join(f"{pin['package']} to {pin['to']}" for pin in pin_commit["moved"])
-        caveat = " (not tested: the base fails too)" if pin_commit["only_in_workspace"] else ""
-        yield f"  Commit {pin_commit['commit'][:SHORT_SHA_LENGTH]} moves {moved}{caveat}"
-    head_tested = pull["head_tested"]
-    shown = (row["tested"] for issue in pull["issues"] for row in issue["deliveries"])
-    if head_tested and any(
-        tested and tested["siblings"] != head_tested["siblings"] for tested in shown
+    if pull.changes_requested:
+        yield "  Changes are requested."
+    if pull.has_conflict:
+        yield "  It has a conflict with its base."
+    if pull.needs_retest:
+        yield "  It is to be tested again, since what it builds on has changed."
+    for issue in pull.issues:
+        yield from _describe_issue(issue)
+    yield from _describe_later_tests(pull)
+
+
+def _describe_issue(issue: IssueReview) -> Iterator[str]:
+    yield f"  {_format_item(issue.item)}"
+    if issue.verdict.result is Verdict.NOTHING_FOUND:
+        yield f"    Verdict: {issue.verdict.words}"
+        yield from (f"  {line}" for line in format_reasons(issue.verdict))
+    else:
+        yield f"    Verdict: {issue.verdict.words} (see above)"
+    for criterion in issue.criteria:
+        yield f"    Criterion: {criterion}"
+    for delivery in issue.deliveries:
+        yield from _describe_delivery(delivery)
+
+
+def _describe_later_tests(pull: PullReview) -> Iterator[str]:
+    for pin_commit in pull.pin_commits:
+        moved = ", ".join(f"{pin.package} to {pin.to}" for pin in pin_commit.moved)
+        caveat = " (not tested: the base fails too)" if pin_commit.only_in_workspace else ""
+        yield f"  Commit {pin_commit.commit[:SHORT_SHA_LENGTH]} moves {moved}{caveat}"
+    head_tested = pull.head_tested
+    shown = (row.tested for issue in pull.issues for row in issue.deliveries)
+    if (
+        pull.head
+        and head_tested
+        and any(tested and tested.siblings != head_tested.siblings for tested in shown)
     ):
-        yield f"  The head {pull['head'][:SHORT_SHA_LENGTH]} has passed the tests since."
+        yield f"  The head {pull.head[:SHORT_SHA_LENGTH]} has passed the tests since."
         yield from _describe_test_conditions(head_tested)
 
 
-def _describe_merge(merge: Json, name: str) -> str:
-    if merge["stage"] == MergeStage.MERGED:
+def _describe_merge(merge: MergeProgress, name: str) -> str:
+    if merge.stage == MergeStage.MERGED:
         return "It is merged. ecos has not read the result yet."
-    if merge["stage"] == MergeStage.WAITING:
-        return f"@{merge['by']} asked to merge it: {name} {merge['words']}"
-    return f"The merge that @{merge['by']} asked for has stopped: {name} {merge['words']}"
+    if merge.stage == MergeStage.WAITING:
+        return f"@{merge.by} asked to merge it: {name} {merge.words}"
+    return f"The merge that @{merge.by} asked for has stopped: {name} {merge.words}"
 
 
-def _describe_checks(checks: Json) -> str:
-    results = [f"{failure['name'] or 'a check'} failed" for failure in checks["failed"]]
-    results += (f"{name} is running" for name in checks["running"])
-    results += (f"{name} was skipped" for name in checks["skipped"])
-    results += (f"{name} has not come" for name in checks["missing"])
-    if checks["is_unstable"]:
+def _describe_checks(checks: CheckSummary) -> str:
+    results = [f"{failure.name or 'a check'} failed" for failure in checks.failed]
+    results += (f"{name} is running" for name in checks.running)
+    results += (f"{name} was skipped" for name in checks.skipped)
+    results += (f"{name} has not come" for name in checks.missing)
+    if checks.is_unstable:
         results.append("one that ecos does not see has not passed")
-    if checks["passed"]:
-        caveat = "" if checks["judged_head"] else " (GitHub was not asked for others)"
-        results.append(f"{checks['passed']} passed{caveat}")
+    if checks.passed:
+        caveat = "" if checks.judged_head else " (GitHub was not asked for others)"
+        results.append(f"{checks.passed} passed{caveat}")
     return ", ".join(results) or "none has finished"
 
 
-def _describe_delivery(delivery: Json) -> Iterator[str]:
+def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:
     """Yield the lines about one commit that an agent delivered: its hash, the agent's summary and the passed tests."""
-    kind = "Repair" if delivery["repair"] else "Commit"
-    warning = " (the agent broke off)" if delivery["broke_off"] else ""
-    if delivery["redone"]:
+    kind = "Repair" if delivery.repair else "Commit"
+    warning = " (the agent broke off)" if delivery.broke_off else ""
+    if delivery.redone:
         warning += " (the issue was done again later)"
-    yield f"    {kind} {delivery['commit'][:SHORT_SHA_LENGTH]}{warning}"
-    if delivery["agent_summary"]:
+    yield f"    {kind} {delivery.commit[:SHORT_SHA_LENGTH]}{warning}"
+    if delivery.agent_summary:
         yield "      The agent says:"
-    for line in delivery["agent_summary"].splitlines():
+    for line in delivery.agent_summary.splitlines():
         yield f"      > {line}"
-    for command in delivery["tests_passed"]:
-        yield f"      Test passed: {command}"
-    if delivery["tested"]:
-        yield from _describe_test_conditions(delivery["tested"])
+    caveat = f" ({delivery.tests_caveat})" if delivery.tests_caveat else ""
+    for command in delivery.tests_passed:
+        yield f"      Test passed: {command}{caveat}"
+    if delivery.tested:
+        yield from _describe_test_conditions(delivery.tested)
+    yield from format_remarks(delivery.remarks, indent=6)
+    if delivery.proof and (review := delivery.proof.review):
+        yield f"      {format_review_cost(review.seconds, review.dollars)}"
 
 
-def _describe_test_conditions(tested: Json) -> Iterator[str]:
-    if tested["only_in_workspace"]:
+def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:
+    if tested.only_in_workspace:
         yield "      Tested only in the agent's workspace: the base fails in a fresh checkout too."
-    for sibling in tested["siblings"]:
-        role = (
-            f"in place of {sibling['stands_in_for']}" if sibling["stands_in_for"] else "beside it"
-        )
-        yield f"      With {sibling['repository']} at {sibling['commit'][:SHORT_SHA_LENGTH]} {role}"
+    for sibling in tested.siblings:
+        role = f"in place of {sibling.stands_in_for}" if sibling.stands_in_for else "beside it"
+        yield f"      With {sibling.repository} at {sibling.commit[:SHORT_SHA_LENGTH]} {role}"
 
 
-def _format_item(item: Json) -> str:
-    return f"{item['name']} {item['title']}".strip()
+def _format_item(item: NamedItem) -> str:
+    return f"{item.name} {item.title}".strip()

@@ -8,7 +8,7 @@ from typing import Any, TypeVar, cast
 
 from bot.bounded_cache import BoundedCache
 from bot.dashboard.page import BotParts, PageData
-from bot.dashboard.review.diffs import describe_files, reveal_hidden_characters
+from bot.dashboard.review.diffs import describe_files
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.errors import Outage
 from bot.features.merging.arguments import CheckSummary
@@ -136,14 +136,3 @@ class DiffFetcher:
         if repository is None or repository.installation is None:
             raise Outage("ecos is not installed in the repository of a pull request")
         return repository.installation, repository.snapshot.name
-
-
-def describe_commit(commit: ComparedCommit) -> PageData:
-    """Describe ``commit`` without its diff. ``author`` is the name in git, which anybody can choose."""
-    author = commit.commit.author
-    return {
-        "commit": commit.sha,
-        "subject": reveal_hidden_characters(commit.commit.message.partition("\n")[0][:200]),
-        "author": reveal_hidden_characters(author.name[:100]) if author else "",
-        "merges": len(commit.parents) > 1,
-    }

@@ -17,6 +17,7 @@ from bot.record.proof import (
     EarlierTestsCheck,
     EarlierTestsOutcome,
     ModelReview,
+    ReviewFinding,
 )
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
@@ -99,6 +100,12 @@ def word_review(review: ModelReview | None, language: Language) -> Iterator[Rema
         yield from _word_answers(list_answers(review, status), language)
 
 
+def word_findings(findings: Iterable[ReviewFinding], language: Language) -> Iterator[Remark]:
+    for finding in findings:
+        places = (finding.place,) if finding.place else ()
+        yield Remark(str(TEXTS[language].finding()), places, finding.text)
+
+
 def _word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     cause = reason.cause
     about = reason.about
@@ -136,8 +143,7 @@ def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterato
 
 def _word_objections(review: ModelReview, language: Language) -> Iterator[Remark]:
     say = TEXTS[language]
-    for finding in review.findings:
-        yield Remark(str(say.finding()), (finding.place,) if finding.place else (), finding.text)
+    yield from word_findings(review.findings, language)
     yield from _word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
     if review.objection:
         yield Remark(str(say.objection()), quote=review.objection)

@@ -1,0 +1,36 @@
+"""Formats verdicts and a model's reviews for the terminal. Foreign text never begins a line."""
+
+from collections.abc import Iterable, Iterator
+
+from bot.features.runs.plan_review.report import PlanReviewReport
+from bot.features.runs.verdicts.wording import Remark, WordedVerdict, word_findings
+from bot.record.proof import MAX_PROOF_TEXT_CHARS
+from bot.text.escape import quote_as_code
+from bot.vocabulary import Language
+
+
+def format_reasons(verdict: WordedVerdict) -> Iterator[str]:
+    for reason in verdict.reasons:
+        yield f"    {reason.words}"
+        yield from format_remarks(reason.details, indent=6)
+
+
+def format_plan_review(review: PlanReviewReport) -> Iterator[str]:
+    yield review.words
+    yield from format_remarks(word_findings(review.findings, Language.ENGLISH), indent=2)
+    if review.seconds:
+        yield f"  {format_review_cost(review.seconds, review.dollars)}"
+
+
+def format_review_cost(seconds: float, dollars: float | None) -> str:
+    cost = "" if dollars is None else f" and cost ${dollars:.2f}"
+    return f"The review took {seconds:.0f} s{cost}."
+
+
+def format_remarks(remarks: Iterable[Remark], *, indent: int) -> Iterator[str]:
+    margin = " " * indent
+    for remark in remarks:
+        names = ", ".join(quote_as_code(name, MAX_PROOF_TEXT_CHARS) for name in remark.names)
+        yield f"{margin}{remark.words} {names}".rstrip()
+        for line in remark.quote.splitlines():
+            yield f"{margin}> {line}"

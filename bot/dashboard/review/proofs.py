@@ -1,0 +1,57 @@
+"""Fits verdicts and proofs to the viewer. They may quote code, and costs are only for those who may write."""
+
+from collections.abc import Iterable
+
+from bot.dashboard.page import Viewer
+from bot.dashboard.review.diffs import reveal_hidden_characters
+from bot.dashboard.review.rows import PullRow
+from bot.features.runs.plan_review.report import PlanReviewReport
+from bot.features.runs.verdicts.wording import Remark
+from bot.frozen import replace
+from bot.record.proof import clean_proof, clean_record
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
+from bot.vocabulary import IssueId, Permission, RepoId, Visibility
+
+
+async def may_read_code(repo: RepoId, viewer: Viewer) -> bool:
+    # A dashboard that shows every repository to everybody still shows no private code.
+    repository = viewer.audience.state.repositories.get(repo)
+    is_public = repository is not None and repository.snapshot.visibility is Visibility.PUBLIC
+    return is_public or await viewer.has_permission(Permission.READ, repo)
+
+
+def fit_proofs(row: PullRow) -> None:
+    """Take what the viewer may not see out of ``row``, and reveal the hidden characters in the rest."""
+    for issue in row.issues:
+        reasons = (
+            replace(reason, details=_fit_remarks(reason.details, row))
+            for reason in issue.verdict.reasons
+        )
+        issue.verdict = replace(issue.verdict, reasons=tuple(reasons))
+    for delivery in row.list_deliveries():
+        delivery.remarks = [*_fit_remarks(delivery.remarks, row)]
+        proof = delivery.proof if row.may_read_code else None
+        if proof and proof.review and not row.may_merge:
+            proof = replace(proof, review=replace(proof.review, dollars=None))
+        delivery.proof = clean_proof(proof, reveal_hidden_characters) if proof else None
+
+
+async def fit_plan_review(
+    review: PlanReviewReport, plan: IssueId, viewer: Viewer
+) -> PlanReviewReport:
+    stored = PLAN_REVIEWS.of(viewer.audience.state).get(plan)
+    may_read = stored is not None and all(
+        [await may_read_code(repo, viewer) for repo in stored.repos]
+    )
+    may_see_cost = viewer.operator or await viewer.has_permission(Permission.WRITE, plan.repo)
+    return replace(
+        review,
+        findings=clean_record(review.findings, reveal_hidden_characters) if may_read else (),
+        dollars=review.dollars if may_see_cost else None,
+    )
+
+
+def _fit_remarks(remarks: Iterable[Remark], row: PullRow) -> tuple[Remark, ...]:
+    if not row.may_read_code:
+        return ()
+    return tuple(clean_record(remark, reveal_hidden_characters) for remark in remarks)

@@ -1,0 +1,62 @@
+"""Defines what the review page adds to the data of a review: diffs, and what the viewer may do."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from bot.dashboard.page import PageData
+from bot.features.checks.review_data import DeliveryReview, IssueReview, PullReview, UnchangedIssue
+
+
+@dataclass(kw_only=True)
+class CommitRow:
+    """A commit as GitHub shows it. The defaults stay if GitHub does not answer."""
+
+    commit: str
+    subject: str = ""
+    author: str = ""
+    """The name in git, which anybody can choose."""
+    merges: bool = False
+    diff: PageData | None = None
+
+
+@dataclass(kw_only=True)
+class DeliveryRow(DeliveryReview, CommitRow):
+    replaced: bool = False
+    """Whether the pull request no longer has the commit."""
+
+
+@dataclass(kw_only=True)
+class IssueRow(IssueReview):
+    deliveries: Sequence[DeliveryRow]
+
+
+@dataclass(kw_only=True)
+class PullRow(PullReview):
+    issues: Sequence[IssueRow]
+    may_read_code: bool = False
+    may_ask: bool = False
+    may_merge: bool = False
+    is_being_merged: bool = False
+    diff: PageData | None = None
+    other_commits: list[CommitRow] = field(default_factory=list)
+    more_commits: int = 0
+    """The number of commits that GitHub left out."""
+    shown_by_commit: bool = False
+    """Whether the diffs of its commits show all of it."""
+
+    def list_deliveries(self) -> list[DeliveryRow]:
+        return [delivery for issue in self.issues for delivery in issue.deliveries]
+
+
+@dataclass
+class UnchangedRow(UnchangedIssue):
+    question: PageData | None
+
+
+def build_pull_row(pull: PullReview) -> PullRow:
+    """Return ``pull`` with the fields of the page, which are still empty."""
+    row = PullRow(**vars(pull))
+    row.issues = [IssueRow(**vars(issue)) for issue in pull.issues]
+    for issue in row.issues:
+        issue.deliveries = [DeliveryRow(**vars(delivery)) for delivery in issue.deliveries]
+    return row

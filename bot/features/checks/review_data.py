@@ -1,0 +1,190 @@
+"""Defines the data of a plan's review. The names of the fields are the keys of its JSON."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.features.merging.arguments import CheckSummary
+from bot.features.runs.plan_review.report import PlanReviewReport
+from bot.features.runs.turns.texts import TurnDescription
+from bot.features.runs.verdicts.wording import Remark, WordedVerdict
+from bot.record.proof import CommitProof
+from bot.state.feature_tables.merges import MergeStage
+from bot.vocabulary import PinStage
+
+
+@dataclass(frozen=True)
+class NamedItem:
+    name: str
+    repository: str
+    number: int
+    title: str
+    state: str | None
+    url: str
+
+
+@dataclass(frozen=True)
+class SiblingCommit:
+    repository: str
+    commit: str
+    stands_in_for: str | None
+    """The pinned package whose place it took."""
+
+
+@dataclass(frozen=True)
+class PassConditions:
+    """The base and the siblings with which a commit passed its tests."""
+
+    base: str
+    siblings: list[SiblingCommit]
+    only_in_workspace: bool
+
+
+@dataclass(kw_only=True)
+class DeliveryReview:
+    """One commit that a runner pushed."""
+
+    commit: str
+    agent_summary: str
+    agent_decisions: list[str]
+    tests_passed: list[str]
+    """The test commands that succeeded."""
+    tests_caveat: str
+    """Why their success deserves no plain green mark, or empty if it does."""
+    tested: PassConditions | None
+    repair: bool
+    broke_off: bool
+    redone: bool
+    """Whether the issue was done again later."""
+    proof: CommitProof | None
+    remarks: list[Remark]
+    """The numbers of tests and the review of ``proof``, in words."""
+
+
+@dataclass(kw_only=True)
+class IssueReview:
+    """The work on one issue in one pull request."""
+
+    item: NamedItem
+    verdict: WordedVerdict
+    criteria: list[str]
+    deliveries: Sequence[DeliveryReview]
+
+
+@dataclass(frozen=True)
+class MergeProgress:
+    by: str
+    stage: MergeStage
+    words: str
+    """What follows the name of the pull request."""
+
+
+@dataclass(frozen=True)
+class PinProgress:
+    stage: PinStage
+    words: str
+
+
+@dataclass(frozen=True)
+class PinMove:
+    package: str
+    to: str
+
+
+@dataclass(frozen=True)
+class PinCommit:
+    commit: str
+    moved: list[PinMove]
+    only_in_workspace: bool
+
+
+@dataclass(frozen=True)
+class AwaitedItem:
+    item: NamedItem
+    closed_by: list[str]
+    """The names of the open pull requests that will close it."""
+    state: str
+
+
+@dataclass(kw_only=True)
+class PullReview:
+    """One open pull request: its author, checks, dependencies and issues."""
+
+    item: NamedItem
+    by: str
+    head: str | None
+    has_untested_commits: bool
+    head_tested: PassConditions | None
+    has_unread_push: bool
+    merge: MergeProgress | None
+    merge_test: str
+    pins: PinProgress | None
+    pin_commits: list[PinCommit]
+    side_branch: bool
+    checks: CheckSummary
+    stopped: bool
+    """Whether it cannot merge yet."""
+    left_out: str | None
+    """Why a merge leaves it out."""
+    waits_for: list[AwaitedItem]
+    unknown_dependencies: int
+    changes_requested: bool
+    has_conflict: bool
+    needs_retest: bool
+    repairable: bool
+    issues: Sequence[IssueReview]
+
+
+@dataclass
+class AgentDecision:
+    item: NamedItem
+    commit: str
+    agent_decision: str
+
+
+@dataclass
+class UnchangedIssue:
+    """An issue that needs no change, says its agent."""
+
+    item: NamedItem
+    agent_reason: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class MissingIssue:
+    """An open issue of the plan that has no pull request."""
+
+    item: NamedItem
+    status: str
+    reasons: list[str]
+    has_unread_pull: bool
+    turn: TurnDescription | None
+
+
+@dataclass(frozen=True)
+class VerdictRow:
+    item: NamedItem
+    pull_request: NamedItem
+    verdict: WordedVerdict
+
+
+@dataclass(kw_only=True)
+class Review:
+    """All that a person needs to review the pull requests of a plan, without the diffs."""
+
+    item: NamedItem
+    done: int
+    total: int
+    uncounted: int
+    """The number of checkboxes outside ``total``."""
+    uncounted_ticked: int
+    pull_requests: Sequence[PullReview]
+    """In merge order."""
+    verdicts: list[VerdictRow]
+    """The most doubtful comes first."""
+    plan_review: PlanReviewReport | None
+    harmed_branches: list[str]
+    decisions: list[AgentDecision]
+    unchanged: Sequence[UnchangedIssue]
+    missing: list[MissingIssue]
+    dropped: list[NamedItem]
+    lines_without_issue: list[str]
