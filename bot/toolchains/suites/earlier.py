@@ -40,7 +40,7 @@ class EarlierSuite:
 
 
 def list_unread_files(change: Change) -> list[str]:
-    """Return the paths whose contents ``change`` still lacks. Ask again after adding them, since a script may name more."""
+    """Return the paths whose contents ``change`` still lacks. Add them and ask again: a script may name more."""
     plan_earlier_suite(change)
     commits = (change.before, change.after)
     return sorted({path for files in commits for path in files.requested - files.contents.keys()})
