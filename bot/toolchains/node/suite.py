@@ -5,6 +5,7 @@ import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator
 from fnmatch import fnmatchcase
+from itertools import takewhile
 
 import yaml
 
@@ -141,11 +142,12 @@ def _follow_concurrently(call: Call, _files: CommitFiles) -> Iterator[Step]:
 
 
 def _follow_node(call: Call, files: CommitFiles) -> Iterator[Step]:
+    own_options = takewhile(lambda word: word.startswith("-"), call.words[1:])
     if "--test" in call.words:
         yield from _follow_test_program(call, files)
     elif "--run" in call.words:
         yield from _follow_manager(call, files)
-    elif not {"--check", "-c", "--eval", "-e", "--print", "-p"} & set(call.words[1:2]):
+    elif not {"--check", "-c", "--eval", "-e", "--print", "-p"} & set(own_options):
         yield from _use_setup_files(call, call.list_values(_SETUP_OPTIONS))
         for script in call.list_operands(_SETUP_OPTIONS)[:1]:
             yield StartedFile(call.locate(script), call.folder)
@@ -185,6 +187,8 @@ def _use_setup_files(call: Call, names: Iterable[str]) -> Iterator[Step]:
 def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Call]) -> FileRole:
     if not path.endswith(_SUFFIXES):
         return role
+    if role is FileRole.TEST and _is_product_module(path, change):
+        role = FileRole.CODE
     programs = {name_program(call.words[0]) for call in calls if call.words}
     if (
         role is FileRole.CODE
@@ -199,6 +203,21 @@ def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Ca
     ):
         return FileRole.CONFIGURATION
     return role
+
+
+def _is_product_module(path: str, change: Change) -> bool:
+    """Return whether a module is only named like a test, as ``src/commands/test.js`` is."""
+    folder, name = posixpath.split(path)
+    if not folder or re.search("test|spec|check|e2e|cypress|__", folder.lower()):
+        return False
+    if re.search(r"\.(?:test|spec|cy)\.|util|helper|setup", name):
+        return False
+    files = change.before if path in change.before.paths else change.after
+    return not re.search(
+        r"\b(?:assert|expect|describe)\b|^[ \t]*(?:it|test)[.(]",
+        files.read_text(path),
+        re.MULTILINE,
+    )
 
 
 NODE_SUITE = SuiteConventions(

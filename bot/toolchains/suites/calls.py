@@ -4,6 +4,7 @@ import posixpath
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from itertools import pairwise
 
 from bot.toolchains.suites.change import FileRole
@@ -59,6 +60,11 @@ class UsedFiles:
     pattern: str
     """A path, or a pattern for ``fnmatch``."""
     role: FileRole
+
+    def includes(self, path: str) -> bool:
+        # The pattern `test*.py` is not meant for `testing/client.py`.
+        has_name = fnmatchcase(posixpath.basename(path), posixpath.basename(self.pattern))
+        return has_name and fnmatchcase(path, self.pattern)
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,9 +1,9 @@
 """Says whether a commit touches the tests, and how to put the earlier ones on its code."""
 
 import posixpath
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
 
 from bot.toolchains.suites.calls import Call, ManifestScript, Step, UsedFiles
 from bot.toolchains.suites.change import Change, FileRole
@@ -12,6 +12,7 @@ from bot.toolchains.suites.trace import trace_commands
 from bot.toolchains.table import SUITES
 
 _SUITE_ROLES = (FileRole.TEST, FileRole.CONFIGURATION, FileRole.COMMAND)
+_TEST_LINE = re.compile(r"assert|expect\(|>>>|test\]|func Test|def test")
 _MIXED_FILES = {name: restore for suite in SUITES for name, restore in suite.mixed_files.items()}
 
 
@@ -58,7 +59,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
             roles[path], content = _restore_settings(path, change, steps)
             if content is not None:
                 edits[path] = content
-    adds_test = any(_may_add_test(path, role, change) for path, role in roles.items())
+    adds_test = _adds_test(change, roles)
     changes_code = any(
         role in (FileRole.CODE, FileRole.UNTOLD) and path.endswith(SOURCE_SUFFIXES)
         for path, role in roles.items()
@@ -94,7 +95,8 @@ class _RoleFinder:
         self._layout = Layout({*change.before.paths, *change.after.paths})
         self._calls = [step for step in steps if isinstance(step, Call)]
         uses = [step for step in steps if isinstance(step, UsedFiles)]
-        self._roles_by_path = {use.pattern: use.role for use in reversed(uses)}
+        # Windows and macOS ignore the case of names.
+        self._roles_by_path = {use.pattern.lower(): use.role for use in reversed(uses)}
         self._patterns = [use for use in uses if "*" in use.pattern]
 
     def find_role(self, path: str) -> FileRole:
@@ -116,8 +118,8 @@ class _RoleFinder:
 
     def _find_role_without_content(self, path: str) -> FileRole:
         role = self._layout.find_role(path)
-        matches = (use.role for use in self._patterns if fnmatchcase(path, use.pattern))
-        used_as = self._roles_by_path.get(path) or next(matches, None)
+        matches = (use.role for use in self._patterns if use.includes(path))
+        used_as = self._roles_by_path.get(path.lower()) or next(matches, None)
         if used_as is None or role is FileRole.CONFIGURATION:
             return role
         return role if role is FileRole.TEST and path in self._change.before.paths else used_as
@@ -144,15 +146,16 @@ def _restore_settings(
     return FileRole.CONFIGURATION, None if is_whole_file else content
 
 
-def _may_add_test(path: str, role: FileRole, change: Change) -> bool:
-    if path not in change.after.paths:
-        return False
-    if not path.endswith(SOURCE_SUFFIXES):
-        return role is FileRole.TEST
-    if role is FileRole.CODE or role is FileRole.NEITHER:
-        return False
-    earlier_lines = set(change.before.read_text(path).splitlines())
-    new_lines = "".join(set(change.after.read_text(path).splitlines()) - earlier_lines)
-    if role is FileRole.TEST:
-        return bool(new_lines.strip())
-    return any(sign in new_lines for sign in ("assert", ">>>", "test]", "func Test", "def test"))
+def _adds_test(change: Change, roles: Mapping[str, FileRole]) -> bool:
+    """Return whether a test has new data, or a line that has not only moved there."""
+    earlier_lines: set[str] = set()
+    test_lines: set[str] = set()
+    for path, role in roles.items():
+        if not path.endswith(SOURCE_SUFFIXES):
+            if role is FileRole.TEST and path in change.after.paths:
+                return True
+        elif role not in (FileRole.CODE, FileRole.NEITHER):
+            earlier_lines.update(change.before.read_text(path).splitlines())
+            lines = change.after.read_text(path).splitlines()
+            test_lines.update(lines if role is FileRole.TEST else filter(_TEST_LINE.search, lines))
+    return any(line.strip() for line in test_lines - earlier_lines)

@@ -82,7 +82,8 @@ def _follow_wrapper(call: Call, files: CommitFiles) -> Iterator[Step]:
         previous = call.words[position - 1]
         if previous == "--with":
             continue
-        is_script = call.locate(word) in files.paths and not previous.startswith("-")
+        # Without `./`, a file further on may be the argument of a linter.
+        is_script = call.locate(word) in files.paths and word.startswith(("./", ".\\"))
         is_operand = previous == "run" or (position == 1 and word not in ("run", "exec"))
         is_other_program = is_operand and word[:1].isalpha()
         if name_program(word) in _PROGRAMS or is_script or is_other_program:
@@ -109,7 +110,7 @@ def _follow_script(path: str, folder: str, files: CommitFiles) -> Iterator[Step]
             yield UsedFiles(path, FileRole.COMMAND)
         return
     text = files.read_text(path)
-    is_tool = _TOOL_PATH.search(path) or _STARTS_TESTS.search(text)
+    is_tool = _TOOL_PATH.search(path) or (_STARTS_TESTS.search(text) and "def test" not in text)
     # A test may start the product. With the product's earlier version, it would pass whatever the commit does.
     if not is_tool or path.startswith(("src/", "lib/")):
         yield UsedFiles(path, FileRole.UNTOLD)
