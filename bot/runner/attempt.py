@@ -1,6 +1,6 @@
 """Runs one attempt from its claim to its pull request: it prepares, runs the agent, judges the work and pushes.
 
-``judge.py`` tests and pushes, and ``claim.py`` renews the claim meanwhile. Each stage is saved when it
+``judge.py`` tests, reviews and pushes, and ``claim.py`` renews the claim meanwhile. Each stage is saved when it
 begins, so that a runner that was killed resumes from there.
 """
 
@@ -171,6 +171,7 @@ class AttemptExecutor:
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
+            saved.reviews = None
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
         self._files.save_attempt(
             replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None)
@@ -187,6 +188,7 @@ class AttemptExecutor:
             workspace = await self._parts.get_workspace(job)
             await supervise.end_leftover_processes(self._build_launch_job(workspace))
             await supervise.end_leftover_processes(prepare_trial(self._build_launch_job(workspace)))
+            await self._judge.clean_up_interrupted_review(workspace)
             if was_judging:
                 self.claim.stage = saved.stage
             elif self.claim.dollars_spent is None and job.dollars_left is not None:
@@ -235,7 +237,7 @@ class AttemptExecutor:
         except PlanBranchConflict:
             if not job.turn:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
-                self._update_saved_state(unpushed_turn=job.turn)
+                self._files.update_attempt(unpushed_turn=job.turn)
             raise
         finally:
             await self._branch_lock.release()
@@ -259,7 +261,7 @@ class AttemptExecutor:
         if push and not summary.read_text(self.job.turn):
             summary.begin_turn(self.job.turn)
             summary.save_message(push.summary)
-            self._update_saved_state(broke_off=push.broke_off)
+            self._files.update_attempt(broke_off=push.broke_off)
 
     def _may_skip_agent(self, saved: SavedAttempt, workspace: Workspace) -> bool:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""
@@ -299,7 +301,7 @@ class AttemptExecutor:
             self.claim.report_event(RunnerEvent(event="notice", detail=detail))
         # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
         if workspace.branch != branch and not self.job.joint:
-            self._update_saved_state(
+            self._files.update_attempt(
                 failure="", output="", broke_off=False, text_digest="", misses_edit=False
             )
         return conflicts
@@ -314,9 +316,6 @@ class AttemptExecutor:
             IssueRef(workspace.ref.repo, number)
         ):
             raise PullClosed("the pull request of its plan was closed meanwhile")
-
-    def _update_saved_state(self, **fields: Any) -> None:
-        self._files.save_attempt(replace(self._files.read_saved_attempt(), **fields))
 
     async def _fetch_issue_context(self) -> ContextReport:
         """Fetch the issue's context for the prompt from the bot, using the agent's own token.
@@ -367,7 +366,7 @@ class AttemptExecutor:
             await self.claim.ensure_still_valid()
             return unfinished
         if agent_exit.kind == "exited":
-            self._update_saved_state(misses_edit=False)
+            self._files.update_attempt(misses_edit=False)
         elif self._files.read_saved_attempt().misses_edit:
             detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
@@ -399,11 +398,12 @@ class AttemptExecutor:
         prompt = self._parts.build_prompt(
             self.job, context, conflicts, surroundings.describe_for_agent(), workspace.undone_edits
         )
-        self._update_saved_state(
+        self._files.update_attempt(
             before=workspace.commit,
             error=_INTERRUPTED_MESSAGE,
             unpushed_turn=None,
             is_announced=False,
+            before_mend=None,
             text_digest=self.job.text_digest,
             misses_edit=self._files.read_saved_attempt().is_outdated(self.job.text_digest),
         )
@@ -412,7 +412,7 @@ class AttemptExecutor:
         agent_exit = await supervise.run_agent(
             self._tester.build_launch_job(workspace, surroundings), prompt, self.claim.progress
         )
-        self._update_saved_state(error="" if agent_exit.kind == "exited" else agent_exit.detail)
+        self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
         return agent_exit
 
     async def _detect_profile_fault(
@@ -459,7 +459,7 @@ class AttemptExecutor:
         has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(
             saved.before
         )
-        self._update_saved_state(
+        self._files.update_attempt(
             before="", broke_off=bool(saved.error) if has_changed else saved.broke_off
         )
         if saved.error and has_changed and not self._is_last_attempt:

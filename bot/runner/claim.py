@@ -13,6 +13,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BEAT, END
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
+from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import read_log_tail
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -32,6 +33,7 @@ MAX_UNRENEWED_FRACTION = 0.7
 
 The rest of the time is needed for a last heartbeat and for ending the agent.
 """
+_MENDING = "mending"
 
 
 def _compute_earlier_usage(job: runs.RunnerJob, saved: SavedAttempt) -> tuple[float, float | None]:
@@ -82,6 +84,8 @@ class AttemptClaim:
             job, self._files.read_saved_attempt()
         )
         self._has_agent_started = False
+        self._seconds_left = job.seconds_left
+        self._dollars_left = job.dollars_left
         self._heartbeat_requested = asyncio.Event()
 
     @property
@@ -106,6 +110,18 @@ class AttemptClaim:
     def has_allowance(self) -> bool:
         """Whether the attempt got time and money for an agent. Without, it may only publish finished work."""
         return 0 not in (self.job.seconds_left, self.job.dollars_left)
+
+    @property
+    def may_run_agent_again(self) -> bool:
+        """Whether the last heartbeat left time and money. An agent that reported no cost may have spent it all."""
+        is_cost_assumed = self.dollars_spent is None and self._dollars_left is not None
+        return not is_cost_assumed and 0 not in (self._seconds_left, self._dollars_left)
+
+    @property
+    def was_given_back(self) -> bool:
+        """Whether the attempt was stopped because its agent asked a question or named a blocker."""
+        endings = AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED
+        return self.stopped.done() and self.stopped.result().ending in endings
 
     @property
     def _is_past_agent(self) -> bool:
@@ -168,11 +184,9 @@ class AttemptClaim:
 
     def should_wait_for_cost(self) -> bool:
         """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""
-        gave_back = self.stopped.result().ending in (
-            AgentAttemptEnding.ASKED,
-            AgentAttemptEnding.BLOCKED,
+        return (
+            self.was_given_back and self.dollars_spent is None and self.job.dollars_left is not None
         )
-        return gave_back and self.dollars_spent is None and self.job.dollars_left is not None
 
     async def renew_forever(self) -> None:
         """Send heartbeats until cancelled, and stop the attempt if the claim cannot be renewed for too long."""
@@ -181,7 +195,7 @@ class AttemptClaim:
             with suppress(TimeoutError):
                 await wait_for(self._heartbeat_requested.wait(), HEARTBEAT_INTERVAL_SECONDS)
             self._heartbeat_requested.clear()
-            if self.stage == "agent":
+            if self.stage == "agent" or self.activity == _MENDING:
                 with suppress(OSError):  # the next stage reports it
                     self._save_progress()
             sent_at = time.monotonic()
@@ -218,6 +232,8 @@ class AttemptClaim:
         spent = progress.dollars or 0
         answer = await (bot.call_with_retry if retry else bot.call)(BEAT, heartbeat)
         self._resize(answer.slots)
+        self._seconds_left = answer.seconds_left
+        self._dollars_left = answer.dollars_left
         if not answer.stop:  # a person may have raised a limit
             progress.most_seconds = answer.seconds_left and seconds_alive + answer.seconds_left
             progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
@@ -254,9 +270,40 @@ class AttemptClaim:
         self.activity = activity
         self._save_progress()
 
+    def begin_mending(self, job: LaunchJob) -> LaunchJob:
+        """Count the agent's next run on top of its first, and return ``job`` with the time and money that are left.
+
+        The stage is ``judge``, so that a limit or a restart ends only this run, and the tested work is published.
+        """
+        self._seconds_before = self.seconds_used
+        self._dollars_before = self.dollars_spent
+        self._has_agent_started = False
+        self.trial_progress.alive = 0
+        self.trial_progress.dollars = None
+        self.progress = supervise.ProgramProgress(self._on_agent_started)
+        self.begin_stage("judge", _MENDING)
+        minutes = None if self._seconds_left is None else self._seconds_left / 60
+        return replace(job, minutes=minutes, dollars=self._dollars_left)
+
+    def end_mending(self) -> None:
+        """Charge a mend that reported no cost all that it was allowed to spend.
+
+        The bot cannot do that, since it takes the cost of the first run for that of the attempt.
+        """
+        allowance = self.progress.most_dollars
+        if self._has_agent_started and self.progress.dollars is None and allowance:
+            self.progress.dollars = allowance
+            detail = (
+                f"The mend of {self.job.item} reported no cost, so ecos assumes ${allowance:.2f}"
+            )
+            self.report_event(RunnerEvent(event="notice", detail=detail))
+        self.begin_stage("judge", "testing")
+
     def _save_progress(self) -> None:
         dollars = (
             None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
         )
+        if dollars is None and self.activity == _MENDING and self.progress.most_dollars:
+            dollars = (self._dollars_before or 0) + self.progress.most_dollars
         saved = replace(self._files.read_saved_attempt(), token=self.job.token, stage=self.stage)
         self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

@@ -9,13 +9,14 @@ import secrets
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import count
 from pathlib import Path
-from typing import Literal
+from typing import Any, Literal
 
 import msgspec
 
+from bot.runner.reviewing.saved import SavedReviews, WorkBeforeMend
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.locks import FileLock
 from bot.system.private_files import make_private_folder, write_private_file
@@ -42,7 +43,7 @@ class SavedAttempt:
     output: str = ""
     """The output that explains the failure, for the next prompt."""
     unpushed_turn: int | None = None
-    """The turn whose agent had finished when this machine failed to test or push. That turn needs no agent again."""
+    """The turn whose finished work this machine has failed to test, review or push. It needs no agent again."""
     before: str = ""
     """The workspace's commit when the last agent started; empty once that agent's work was looked at."""
     error: str = ""
@@ -57,6 +58,8 @@ class SavedAttempt:
     """Whether the bot knows of the last push, and so may have completed it after this machine failed."""
     needs_workspace: bool = False
     """Whether the published work has passed its tests only in the workspace, so that a later test needs that too."""
+    reviews: SavedReviews | None = None
+    before_mend: WorkBeforeMend | None = None
 
     @property
     def has_ended_with_pull(self) -> bool:
@@ -122,6 +125,10 @@ class IssueFiles:
     def save_attempt(self, saved: SavedAttempt) -> None:
         self._temporary_path.write_bytes(msgspec.json.encode(saved))
         replace_file(self._temporary_path, self._saved_path)
+
+    def update_attempt(self, **fields: Any) -> None:
+        """Change these fields of the saved attempt."""
+        self.save_attempt(replace(self.read_saved_attempt(), **fields))
 
     def remove(self) -> None:
         """Remove the scratch folder and the saved attempt. The log stays."""

@@ -1,4 +1,4 @@
-"""Checks, tests and publishes the work in a workspace."""
+"""Checks and tests the work in a workspace, has it reviewed, and publishes it."""
 
 import time
 from dataclasses import replace
@@ -23,6 +23,8 @@ from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner.reviewing.mending import MendingRound
+from bot.runner.reviewing.reviewer import WorkReviewer
 from bot.runner.work_tests import PassedWork, WorkTester
 
 MAX_PUSH_TRIES = 3
@@ -31,6 +33,8 @@ LONG_PUSH_SECONDS = 60
 """After a longer push the machine may have slept, so the issue is checked again before its pull request is opened."""
 MAX_JOINT_PUSH_TRIES = 20
 """How often the work is tested and a push is tried on a plan's branch, to which other machines push too."""
+MENDING_TRIES = 2
+"""The further tries with a reviewer: one for the author's mend, and one for the work from before it."""
 
 
 class WorkJudge:
@@ -49,6 +53,13 @@ class WorkJudge:
         self._branch_lock = branch_lock
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
+        self._reviewer = WorkReviewer(parts, claim)
+        self._round = MendingRound(parts, claim, tester)
+
+    async def clean_up_interrupted_review(self, workspace: Workspace) -> None:
+        """End the reviewer, or take back the half-done mend, that a stopped or killed runner has left."""
+        await self._reviewer.end_leftover_processes(workspace)
+        await self._round.take_back_if_interrupted(workspace)
 
     async def judge_work(
         self,
@@ -66,9 +77,12 @@ class WorkJudge:
         """
         stage: Stage = "push" if passed_before else "judge"
         self._claim.begin_stage(stage, "testing")
-        await self._branch_lock.acquire(workspace)
+        tries = MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES
+        if self._parts.profile.reviewer_profile:
+            tries += MENDING_TRIES
         try:
-            for _ in range(MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES):
+            for _ in range(tries):
+                await self._branch_lock.acquire(workspace)
                 self._claim.begin_stage(stage, "testing")
                 changes = collected or await workspace.collect_changes()
                 collected = None
@@ -100,7 +114,7 @@ class WorkJudge:
     ) -> AttemptResult | None:
         """Check, test and publish ``changes`` once, and return the result.
 
-        Return None if the work was carried over to a newer tip of the branch, and must be judged again.
+        Return None if the work was mended or carried over to a newer tip of the branch, and must be judged again.
         """
         job = self._job
         self._claim.unpublished_work_path = (
@@ -132,7 +146,7 @@ class WorkJudge:
         *,
         is_idle: bool,
     ) -> AttemptResult | None:
-        """Build the commit, test it and push it. Return None if the branch has changed on GitHub meanwhile."""
+        """Build the commit, test it, have it reviewed and push it. Return None if the work must be judged again."""
         job = self._job
         surroundings = await self._tester.place_surroundings(workspace)
         ignored = await workspace.find_ignored_sources()
@@ -141,7 +155,8 @@ class WorkJudge:
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
         passed = await self._tester.test_commit(workspace, commit or changes.commit, surroundings)
         if isinstance(passed, AttemptResult):
-            return passed
+            return None if await self._round.take_back(workspace, passed.detail) else passed
+        self._round.keep_mend()
         if needs_only_tests:
             detail = (
                 f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
@@ -150,7 +165,16 @@ class WorkJudge:
                 AgentAttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request
             )
         else:
-            evidence = await self._gather_evidence(workspace, ignored, passed)
+            review = await self._reviewer.review_commit(
+                workspace, changes, context, commit=commit, passed=passed
+            )
+            if review and changes.edited and await self._round.is_due(review):
+                await self._branch_lock.release()
+                await self._round.run(workspace, surroundings, context, review)
+                return None
+            evidence = replace(
+                await self._gather_evidence(workspace, ignored, passed), review=review
+            )
             await self._confirm_push(
                 workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle
             )

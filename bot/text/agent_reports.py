@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 NO_CHANGE_PREFIX = "Already done:"
 DECISION_PREFIX = "DECISION:"
+OBJECTION_PREFIX = "OBJECTION:"
 CHANGED_TESTS_PREFIX = "CHANGED TESTS:"
 
 _NO_CHANGE_MARK = re.compile(
@@ -16,6 +17,11 @@ _NO_CHANGE_MARK = re.compile(
 _DECISION_LINE = re.compile(
     r"[-+#*_`\s]*(?:[0-9]+[.)][*_`\s]+)?d[ée]cision(?: [0-9]+)?[*_`\s]*:(?:[*_`]+(?!\S))?(?P<words>.*)",
     re.IGNORECASE,
+)
+_OBJECTION_PARAGRAPH = re.compile(
+    r"^[-+#*_` \t]*(?:[0-9]+[.)][*_` ]+)?objections?(?: [0-9]+)?[*_` \xa0]*(?::(?:[*_`]+(?!\S))?|$)"
+    r"\s*(.*(?:\n(?!#|changed tests)[ \t]*\S.*)*)",
+    re.IGNORECASE | re.MULTILINE,
 )
 _CHANGED_TESTS_MARK = re.compile(
     r"[-+#*_`\s]*(?:changed tests?|tests? changed|tests? modifi[ée]s?)[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)",
@@ -71,6 +77,13 @@ def find_reason_for_changed_tests(summary: str) -> str:
             if is_in_reason:
                 reasons[-1] += line.split()
     return " ".join(word for reason in reasons for word in reason)
+
+
+def split_off_objection(summary: str) -> tuple[str, str]:
+    """Return the paragraphs of ``summary`` that follow the mark or heading "OBJECTION" as one line, and the rest."""
+    summary = "\n".join(summary.splitlines())
+    words = " ".join(_OBJECTION_PARAGRAPH.findall(summary)).split()
+    return " ".join(words), _OBJECTION_PARAGRAPH.sub("", summary).strip()
 
 
 def find_no_change_report(summary: str) -> str:

@@ -51,10 +51,16 @@ class ProgramNotInWorkspace(CannotStart):
 def gather_secrets(
     profile: AgentLaunchProfile, runner_environment: Mapping[str, str], tokens: Iterable[str]
 ) -> SecretScanner:
-    """Collect the secret values that must not leave this machine.
+    return SecretScanner(list_secret_values(profile, runner_environment, tokens))
 
-    They come from ``tokens``, from the runner's environment, and from the profile's variables and command
-    line.
+
+def list_secret_values(
+    profile: AgentLaunchProfile, runner_environment: Mapping[str, str], tokens: Iterable[str]
+) -> list[str]:
+    """List the secret values that must not leave this machine.
+
+    They come from ``tokens``, from the runner's environment, and from the variables and command
+    lines of the profile and its reviewer.
     """
     profile_variables = {
         name: runner_environment[name] for name in profile.variables if name in runner_environment
@@ -67,7 +73,9 @@ def gather_secrets(
         secret_values += extract_secrets_from_variables(
             {previous_word if is_option_value else "": word}
         )
-    return SecretScanner(secret_values)
+    if profile.reviewer_profile:
+        secret_values += list_secret_values(profile.reviewer_profile, runner_environment, ())
+    return secret_values
 
 
 @dataclass(frozen=True)

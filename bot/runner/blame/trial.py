@@ -6,7 +6,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.failure_comparison import FailureSignature, build_agent_failure_signature
+from bot.runner.blame.failure_comparison import (
+    FailureSignature,
+    build_agent_failure_signature,
+    is_same_error,
+)
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git
 from bot.system.files import remove_tree
@@ -52,6 +56,17 @@ async def run_trial(
     """
     outcome = await run_in_scratch_repository(job, git, progress)
     return None if outcome.has_changes else build_agent_failure_signature(outcome.ended, job)
+
+
+async def does_trial_fail_alike(
+    job: launch.LaunchJob,
+    ending: supervise.ProgramEnding,
+    git: Git,
+    progress: supervise.ProgramProgress,
+) -> bool:
+    """Return whether the trivial task fails like ``ending``. The agent has then not reached its model."""
+    failure = await run_trial(prepare_trial(job), git, progress)
+    return bool(failure and is_same_error(failure, build_agent_failure_signature(ending, job)))
 
 
 async def run_in_scratch_repository(

@@ -9,6 +9,7 @@ import asyncio
 import secrets
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
+from copy import deepcopy
 from dataclasses import replace
 from pathlib import Path
 
@@ -181,6 +182,11 @@ class Workspace:
     def base_commit(self) -> str:
         """The commit of :attr:`base` that the work builds on."""
         return self._record.base
+
+    @property
+    def start_commit(self) -> str:
+        """The commit on which the unpublished work began."""
+        return self._record.start
 
     @property
     def merges_base(self) -> bool:
@@ -504,6 +510,23 @@ class Workspace:
             await self._sync_tree_and_record(git)
             return bool(await read_diff(self._clone.git, commit, self.commit))
 
+    def copy_record(self) -> WorkspaceRecord:
+        """Return the state of the collected work, for :meth:`return_to`."""
+        return deepcopy(self._record)
+
+    async def return_to(self, earlier: WorkspaceRecord) -> None:
+        """Undo all changes and rebases since ``earlier``. Nothing may have been pushed since."""
+        async with self._run_locked_step("restore the work on") as git:
+            if not self._record.commit:  # The workspace was removed.
+                return
+            self._save_record(busy=True)
+            tree = await self._open_tree(git)
+            await tree.check_out(earlier.commit, clean=False)
+            # The second -f removes nested repositories.
+            await tree.git("clean", "-ffdq", "--exclude=[Nn][Uu][Ll]")
+            restored = replace(earlier, set_up=False, installed=self._record.installed)
+            await self._store_commit_and_record(git, restored)
+
     async def find_ignored_sources(self) -> tuple[str, ...]:
         """Find the source files that an agent wrote and that git ignores. GitHub will not get them."""
         async with self._run_locked_step("look at the work on") as git:
@@ -519,15 +542,17 @@ class Workspace:
     async def discard_test_writes(self, commit: str = "") -> AsyncIterator[None]:
         """Discard the files that are written inside the block, except those that git ignores.
 
-        Use this around the tests, after :meth:`collect_changes`. With ``commit``, the block sees its files.
+        Use this around tests and reviews, after :meth:`collect_changes`. With ``commit``, the block sees its files.
         """
         async with self._run_locked_step("test") as git:
             self._save_record(busy=True)
             if commit:
                 await (await self._open_tree(git)).check_out(commit, clean=False)
-        yield
-        async with self._run_locked_step("clean up after the tests of") as git:
-            await self._sync_tree_and_record(git)
+        try:
+            yield
+        finally:  # Also after a stop, or what a person then edits here would be discarded too.
+            async with self._run_locked_step("clean up after the tests of") as git:
+                await self._sync_tree_and_record(git)
 
     def raise_for_findings(self, changes: CheckedChanges) -> None:
         """Raise ContentRefused if the check has found any problem in ``changes``."""

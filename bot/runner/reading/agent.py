@@ -7,8 +7,7 @@ from dataclasses import replace
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.failure_comparison import build_agent_failure_signature, is_same_error
-from bot.runner.blame.trial import prepare_trial, run_trial
+from bot.runner.blame.trial import does_trial_fail_alike
 from bot.runner.git.program import Git
 from bot.runner.reading.answer_file import read_answer_file
 from bot.system.files import remove_tree
@@ -106,8 +105,7 @@ class ReadingAgent:
         if (job := self._allot_next_run(launch_job)) is None:
             return False
         with self._count_run(job) as progress:
-            failure = await run_trial(prepare_trial(job), self._git, progress)
-        if not (failure and is_same_error(failure, build_agent_failure_signature(ending, job))):
-            return False
+            if not await does_trial_fail_alike(job, ending, self._git, progress):
+                return False
         progress.dollars = progress.dollars or 0
         return True

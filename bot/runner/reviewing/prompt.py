@@ -61,8 +61,9 @@ For each numbered criterion, give one status:
 - `not-met`: some part of it does not hold. Say which.
 - `cannot-tell`: neither running nor reading this checkout can show it, for example since it needs a person.
 
-If a criterion is shared with other issues of a plan, judge only this issue's share. A maintainer's later word counts
-before the issue's text.
+A criterion that begins with "Whole plan" or "Plan entier" is shared with other issues. It is `not-met` only if this
+issue had to meet it or breaks it, and `cannot-tell` if it needs the others.
+A maintainer's later word counts before the issue's text.
 
 List a finding only if a maintainer would refuse to merge because of it, and you can say what goes wrong: the input,
 the result, and the right result. Do not repeat a criterion that is not met. These are no findings: style, names,

@@ -1,0 +1,55 @@
+"""Reads what a review is about from the runner's clone, which no reviewer changes."""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from bot.runner.git.diff import read_blob_contents, read_diff
+from bot.runner.git.issue_trailers import read_branch_commits
+from bot.runner.git.program import Git, split_nul_separated
+from bot.runner.git.workspace import Workspace
+from bot.text.issue_commits import find_issue_commits
+
+MAX_DIFF_CHARS = 2_000_000
+_DIFF_COMMAND = ("diff-tree", "--patch", "--find-renames", "--no-commit-id")
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewedChange:
+    """All work on one issue, up to the unpublished ``commit``."""
+
+    commit: str
+    start: str
+    """The commit from before that work."""
+    diff: str
+
+
+async def read_change(
+    git: Git, workspace: Workspace, commit: str, *, is_joint: bool
+) -> ReviewedChange:
+    """Read the issue's work, also that of earlier pushes. On a plan's branch, that of other issues is left out."""
+    git = git.with_settings({"core.quotePath": "false"})
+    start = workspace.start_commit if is_joint else workspace.base_commit
+    diff = await git(*_DIFF_COMMAND, start, commit)
+    if workspace.ref.number in workspace.joined_issues:
+        commits = await read_branch_commits(git, workspace.head_commit, workspace.base_commit)
+        pushed = find_issue_commits(commits, workspace.removed_commits)[workspace.ref.number]
+        diff = "".join([await git(*_DIFF_COMMAND, "--cc", own) for own in pushed]) + diff
+        start = (await git("rev-parse", f"{pushed[0]}^")).strip()
+    if len(diff) > MAX_DIFF_CHARS:
+        whole_lines = diff[:MAX_DIFF_CHARS].rpartition("\n")[0]
+        diff = f"{whole_lines}\n(The rest is left out. `git diff {start} HEAD` has it.)\n"
+    return ReviewedChange(commit, start, diff)
+
+
+async def count_lines(git: Git, change: ReviewedChange, paths: Collection[str]) -> dict[str, int]:
+    """Count the lines of those of ``paths`` that are files of the commit. One that the work deletes has 0."""
+    blobs = {}
+    for row in split_nul_separated(await git("ls-tree", "-r", "-z", change.commit)):
+        header, _, path = row.partition("\t")
+        _, kind, object_id = header.split(" ")
+        if kind == "blob" and path in paths:
+            blobs[path] = object_id
+    contents = await read_blob_contents(git, blobs.values())
+    changed = await read_diff(git, change.start, change.commit)
+    counts = {path: 0 for path in paths if path in changed}
+    return counts | {path: len(contents[blob].splitlines()) for path, blob in blobs.items()}

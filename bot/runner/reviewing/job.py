@@ -1,0 +1,172 @@
+"""Lets a reviewer's agent examine one commit in a checkout of its own, and takes its answer."""
+
+import secrets
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+from bot.crews.strict_json import MalformedJson
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.arguments import RunnerJob
+from bot.features.runs.reviews.answer import (
+    list_named_paths,
+    list_unproven_criteria,
+    read_review_answer,
+    verify_places,
+)
+from bot.record.draft import CrewFault
+from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview, ReviewFailure, clean_record
+from bot.record.readings import ANSWER_FILE, ReadingOrder
+from bot.runner.agents.launch import LaunchJob, list_secret_values
+from bot.runner.agents.log import add_to_log
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.commit_tests import CommitTester, run_set_up
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.program import Git
+from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerParts
+from bot.runner.reading.agent import ReadingAgent
+from bot.runner.reviewing.agent_files import reset_agent_files
+from bot.runner.reviewing.booking import NotReviewed
+from bot.runner.reviewing.change import ReviewedChange, count_lines, read_change
+from bot.runner.reviewing.prompt import (
+    DIFF_FILE,
+    ReviewMaterial,
+    render_correction_prompt,
+    render_review_prompt,
+)
+from bot.runner.work_tests import PassedWork
+from bot.system.files import remove_tree
+from bot.text.criteria import list_criteria
+from bot.text.hidden_text import strip_invisible_characters
+from bot.vocabulary import Language
+
+MAX_ANSWERS = 2
+"""A reviewer may correct its answer once."""
+
+
+def hand_to_reviewer(job: LaunchJob, reviewer: AgentLaunchProfile) -> LaunchJob:
+    """Return an author's ``job`` for ``reviewer``: without a token, and without the folder that has the summary."""
+    return replace(
+        job,
+        profile=reviewer,
+        folder=job.folder / "review",
+        variables={},
+        tokens=tuple(list_secret_values(job.profile, job.environment, job.tokens)),
+    )
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ReviewJob:
+    """One review of ``commit``, which has the files of ``workspace``."""
+
+    parts: RunnerParts
+    job: RunnerJob
+    reviewer: AgentLaunchProfile
+    workspace: Workspace
+    commit: str
+    passed: PassedWork
+    context: ContextReport
+    first_review: ModelReview | None
+
+    @property
+    def _git(self) -> Git:
+        return self.parts.workspaces.get_clone(self.workspace.remote).git
+
+    async def run(self, agent: ReadingAgent) -> ModelReview:
+        """Return the review, with verified places. Raises NotReviewed, CannotStart, Outage and OSError."""
+        workspace = self.workspace
+        surroundings = self.passed.surroundings
+        change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.job.joint))
+        base = BaseCommit(
+            self.job.repository, workspace.remote, workspace.base, workspace.base_commit
+        )
+        target = CheckoutTarget(
+            name_test_checkout(self.job.number), workspace.branch, self.commit, base
+        )
+        files = self.parts.folder.get_issue_files(self.job.item)
+        tester = CommitTester(self.parts, files, files.log)
+        async with tester.check_out(target, surroundings) as (checkout, set_up_job):
+            launch_job = hand_to_reviewer(set_up_job, self.reviewer)
+            failure = await run_set_up(set_up_job, surroundings)
+            reset_files = await reset_agent_files(checkout)
+            _write_diff(launch_job.workspace / DIFF_FILE, launch_job.secrets.mask(change.diff))
+            material = replace(
+                self._gather_material(change, set_up_job),
+                is_set_up=failure is None,
+                reset_files=reset_files[:MAX_PROOF_ROWS],
+            )
+            return await self._ask_until_valid(agent, launch_job, material, change)
+
+    def _gather_material(self, change: ReviewedChange, set_up_job: LaunchJob) -> ReviewMaterial:
+        commands = self.parts.profile.test_commands_for(self.job.repository)
+        return ReviewMaterial(
+            item=self.job.item,
+            context=self.context,
+            criteria=list_criteria(self.job.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
+            diff=change.diff,
+            start=change.start,
+            tests=" && ".join(
+                set_up_job.format_for_people(set_up_job.expand_command(command))
+                for command in commands
+            ),
+            proof=CommitProof(self.passed.earlier_tests, self.passed.test_output),
+            siblings=self.passed.surroundings.describe_for_agent(),
+            first_review=self.first_review,
+            # The author's tests run here, and could write an answer under a name that they know.
+            answer_file=ANSWER_FILE.replace(".", f"-{secrets.token_hex(4)}."),
+            language=Language(self.job.language),
+        )
+
+    async def _ask_until_valid(
+        self,
+        agent: ReadingAgent,
+        launch_job: LaunchJob,
+        material: ReviewMaterial,
+        change: ReviewedChange,
+    ) -> ModelReview:
+        """Ask for the review, and once more if the answer has a mistake. Return the last one that could be read."""
+        task = prompt = render_review_prompt(material)
+        review = None
+        for number in range(MAX_ANSWERS):
+            order = ReadingOrder(number, launch_job.secrets.mask(prompt))
+            result = await agent.ask(launch_job, order, material.answer_file)
+            if result.fault:
+                mistake = NotReviewed(result.fault, result.detail)
+            else:
+                try:
+                    written = read_review_answer(
+                        result.answer, material.criteria, self.reviewer.name
+                    )
+                except MalformedJson as error:
+                    mistake = NotReviewed(CrewFault.INVALID_ANSWER, str(error))
+                else:
+                    written = clean_record(written, partial(_clean_words, launch_job))
+                    line_counts = await count_lines(self._git, change, list_named_paths(written))
+                    review = verify_places(written, line_counts)
+                    if not (unproven := list_unproven_criteria(written, line_counts)):
+                        break
+                    detail = f"the criteria {unproven} are called met without one PATH:LINE that the commit has"
+                    mistake = NotReviewed(CrewFault.INVALID_ANSWER, detail)
+            if mistake.failure is not ReviewFailure.BAD_ANSWER:
+                break
+            add_to_log(
+                launch_job.log, launch_job.secrets.mask(f"--- its answer is not valid: {mistake}")
+            )
+            prompt = render_correction_prompt(task, result.answer, str(mistake))
+        if review is None:
+            raise mistake
+        return review
+
+
+def _write_diff(path: Path, diff: str) -> None:
+    remove_tree(path.parent)  # The author may have committed a link there.
+    path.parent.mkdir()
+    path.write_bytes(diff.encode(errors="replace"))
+
+
+def _clean_words(job: LaunchJob, words: str) -> str:
+    """Return a reviewer's ``words`` without secrets, and with paths from its checkout."""
+    masked = job.secrets.mask(strip_invisible_characters(words))
+    return masked.replace(str(job.workspace), ".").replace(job.workspace.as_posix(), ".")

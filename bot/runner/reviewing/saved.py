@@ -1,0 +1,32 @@
+"""Defines what a runner saves of the reviews of unpublished work, so that a restart pays for nothing twice."""
+
+from dataclasses import dataclass
+
+from bot.record.proof import ModelReview
+from bot.runner.git.record import WorkspaceRecord
+
+
+@dataclass(slots=True)
+class SavedReviews:
+    """The reviews of the work of one turn, for one text of its issue."""
+
+    turn: int
+    text_digest: str
+    newest: ModelReview | None = None
+    tree: str = ""
+    """The id of the files that ``newest`` is about."""
+    answered: ModelReview | None = None
+    """The review for which the author has had its round, with its objection."""
+    is_objection_unread: bool = False
+    seconds: float = 0
+    dollars: float | None = 0
+    """The cost of all reviews, or None if that of one is unknown."""
+
+
+@dataclass(slots=True)
+class WorkBeforeMend:
+    """The tested work, which is published if the author's mend fails. It is kept until that has passed its tests."""
+
+    record: WorkspaceRecord
+    summary: str
+    has_author_finished: bool = False
