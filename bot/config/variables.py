@@ -12,6 +12,8 @@ USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
 DEFAULT_DATA_DIR = ".ecos"
 PLANNER_VARIABLE = "ECOS_PLANNER"
+AGENT_VARIABLE = "ECOS_AGENT"
+REVIEWER_VARIABLE = "ECOS_REVIEWER"
 NO_AGENT = "none"
 """The value of ``ECOS_AGENT`` with which ``ecos up`` starts no agent."""
 PRIVATE_KEY_VARIABLE = "ECOS_PRIVATE_KEY"
@@ -63,9 +65,12 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable(
         "ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"
     ),
-    EnvironmentVariable("ECOS_AGENT", "", "profile of the agent that `ecos up` starts, or none"),
+    EnvironmentVariable(AGENT_VARIABLE, "", "profile of the agent that `ecos up` starts, or none"),
     EnvironmentVariable(
         PLANNER_VARIABLE, "", "profile of the agent that splits plans in place of a model, or none"
+    ),
+    EnvironmentVariable(
+        REVIEWER_VARIABLE, "", "reviewer of `ECOS_AGENT` if its profile has no `reviewer`, or none"
     ),
     EnvironmentVariable(
         NOTIFY_VARIABLE, "", "addresses of Apprise that `ecos up` tells when it is your turn"

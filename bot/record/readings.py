@@ -14,11 +14,17 @@ MAX_ANSWER_BYTES = 200_000
 
 @dataclass(frozen=True, slots=True)
 class ReadingCheckout:
-    """A repository whose default branch the agent finds in ``folder``."""
+    """A repository whose files the agent finds in ``folder``."""
 
     repository: str
     id: int
     folder: str
+    commit: str = ""
+    """A commit on a runner's branch, which comes with its diff. Without it, the default branch is read."""
+
+    @property
+    def diff_file(self) -> str:
+        return f"{INPUT_FOLDER}/{self.folder}.diff"
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,6 +17,7 @@ from bot.errors import UserMistake
 from bot.features.performance.report import (
     CREW_METRICS,
     MIN_TIME_TO_COMPARE,
+    REVIEW_METRICS,
     RUNNER_METRICS,
     TARGET_SHARE,
     WORK_METRICS,
@@ -35,7 +36,7 @@ OPTIONS = (
         ["--metrics"],
         default="coordination-efficiency",
         metavar="NAME,…",
-        help="What to report: coordination-efficiency (everything), work, runner, crews, or single "
+        help="What to report: coordination-efficiency (everything), work, runner, reviews, crews, or single "
         "columns.",
     ),
     click.Option(
@@ -119,14 +120,17 @@ def _render_report(
         f"From {format_timestamp(result['since'])} to the log's last entry at {format_timestamp(result['until'])}. "
         "A dash means no data."
     )
-    if any(figure not in RUNNER_METRICS for figure in figures) and not _has_data(
-        result["all"], [figure for figure in figures if figure in RUNNER_METRICS]
-    ):
-        figures = [figure for figure in figures if figure not in RUNNER_METRICS]
+    for optional in (REVIEW_METRICS, RUNNER_METRICS):
+        others = [figure for figure in figures if figure not in optional]
+        if others and not _has_data(
+            result["all"], [figure for figure in figures if figure in optional]
+        ):
+            figures = others
     rows = result["workers"] | {f"team {name}": values for name, values in result["teams"].items()}
     for title, group in (
         ("Work", WORK_METRICS),
         ("Runner", RUNNER_METRICS),
+        ("Reviews", REVIEW_METRICS),
         ("Crews", CREW_METRICS),
     ):
         if shown := [figure for figure in figures if figure in group]:

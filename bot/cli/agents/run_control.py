@@ -94,13 +94,19 @@ def status_command(environment: Mapping[str, str]) -> None:
     )
     if listing.runs:
         print_safe_text("")
-        header = ("item", "agent", "attempts", "minutes", "cost", "pull request", "state")
-        show_table(header, [*map(_format_run_row, listing.runs)])
+        with_reviews = any(row.review_seconds for row in listing.runs)
+        reviews = ["of which reviews"] if with_reviews else []
+        header = ("item", "agent", "attempts", "minutes", "cost", *reviews, "pull request", "state")
+        show_table(
+            header, [_format_run_row(row, with_reviews=with_reviews) for row in listing.runs]
+        )
 
 
 def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
     state = "paused" if row.paused else f"{row.running} running"
+    if row.reviewing:
+        state += f", {row.reviewing} reviewing"
     limits = (
         f"{name.replace('_', '-')} {value:g}"
         for name, value in to_plain(row.limits).items()
@@ -113,6 +119,8 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     elif row.paused and row.paused_until:  # An older bot sends no obstacle.
         yield f"  {runs.explain_automatic_pause(row.name, row.paused, row.paused_until)}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
+    if row.review_seconds:
+        yield f"  of which reviews: {_format_reviews(row)}"
     yield f"  limits: {', '.join(limits) or 'none'}"
     if row.reached_daily_limit:
         option = row.reached_daily_limit.replace("_", "-")
@@ -125,8 +133,10 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
 
 
 def _describe_runner_state(row: runs.ProfileRow) -> str:
-    if row.running:
+    if row.running or row.reviewing:
         return "busy"
+    if row.review_seconds and not (row.attempts or row.is_asking):
+        return "not connected. Reviews need no runner of their own."
     if not row.is_asking:
         return f"not connected. If you have not started one, run `ecos run --agent {row.name}`."
     if row.obstacle or row.reached_daily_limit:
@@ -138,6 +148,11 @@ def _format_cost(row: runs.ProfileRow | runs.RunRow) -> str:
     """Return the row's dollars, with the part that is only assumed because an agent reported no cost."""
     assumed = f" (${row.assumed_dollars:.2f} assumed)" if row.assumed_dollars else ""
     return f"${row.dollars:.2f}{assumed}"
+
+
+def _format_reviews(row: runs.ProfileRow | runs.RunRow) -> str:
+    cost = f", ${row.review_dollars:.2f}" if row.review_dollars else ""
+    return f"{row.review_seconds / 60:.0f} min{cost}" if row.review_seconds else ""
 
 
 def _describe_last_ending(row: runs.RunRow) -> str:
@@ -167,10 +182,11 @@ def _describe_run_state(row: runs.RunRow) -> str:
     )
 
 
-def _format_run_row(row: runs.RunRow) -> tuple[str, ...]:
+def _format_run_row(row: runs.RunRow, *, with_reviews: bool) -> tuple[str, ...]:
     return (
         *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
         _format_cost(row) if row.dollars else "",
+        *([_format_reviews(row)] if with_reviews else []),
         row.pull_request or "",
         _describe_run_state(row),
     )

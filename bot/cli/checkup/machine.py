@@ -41,7 +41,12 @@ _VALID_SETTINGS = {
     "ECOS_WEBHOOK_SECRET": "a secret",
 }
 """Valid stand-ins for the required settings, so that one variable can be tested at a time."""
-_CHOICES_OF_NONE = (("ECOS_LLM", EXTRACTIVE), ("ECOS_AGENT", NO_AGENT), ("ECOS_PLANNER", NO_AGENT))
+_CHOICES_OF_NONE = (
+    ("ECOS_LLM", EXTRACTIVE),
+    ("ECOS_AGENT", NO_AGENT),
+    ("ECOS_PLANNER", NO_AGENT),
+    ("ECOS_REVIEWER", NO_AGENT),
+)
 """The variables and values which say that the user chose no model, or no agent."""
 
 

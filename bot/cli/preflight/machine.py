@@ -17,6 +17,7 @@ from bot.errors import Misconfigured, Outage
 from bot.features.preflight.report import (
     BaseTest,
     PlannedCommands,
+    PlannedReviewer,
     Preflight,
     PreflightFinding,
     Problem,
@@ -95,6 +96,11 @@ class LocalMachine:
                 if test_bases and test.profile in names and test.repository in repositories
             ),
             is_machine_checked=True,
+            reviewers=tuple(
+                PlannedReviewer(profile.name, profile.reviewer)
+                for profile in profiles
+                if profile.reviewer
+            ),
         )
 
     def _load_likely_profiles(
@@ -211,6 +217,11 @@ def _check_programs(parts: RunnerParts) -> list[PreflightFinding]:
             parts.check_programs()
     except Misconfigured as error:
         return [PreflightFinding(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
+    if reviewer := parts.profile.reviewer_profile:
+        try:
+            replace(parts, profile=reviewer).check_programs()
+        except Misconfigured as error:
+            return [PreflightFinding(Problem.BROKEN_REVIEWER, reviewer.name, str(error))]
     return []
 
 

@@ -1,5 +1,6 @@
 """Asks the user for a coding agent and its test commands, and says what it would do before it first runs."""
 
+from collections.abc import Mapping
 from functools import partial
 
 from bot.cli.agents.run_tests import confirm_test_proposals, fetch_test_proposals
@@ -14,7 +15,7 @@ from bot.cli.up.agent import (
     parse_agent_choice,
 )
 from bot.config.settings import read_settings
-from bot.config.variables import NO_AGENT
+from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.errors import Outage
 from bot.runner.agents.profiles import load_profile
 from bot.vocabulary import RepoName
@@ -29,7 +30,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     commands.
     """
     settings = terminal.load_settings()
-    if requested is not None and requested in (NO_AGENT, settings.get("ECOS_AGENT")):
+    if requested is not None and requested in (NO_AGENT, settings.get(AGENT_VARIABLE)):
         return requested
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
@@ -48,6 +49,24 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
             terminal, [repo for repo in repositories if profile.lacks_tests(str(repo))]
         )
     return name
+
+
+def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) -> dict[str, str]:
+    """Return the reviewer's setting to save now that ``agent`` is chosen, and say if its work will be reviewed.
+
+    Reviews cost money, so only a person who picks a new agent turns them on.
+    """
+    earlier_agent = settings.get(AGENT_VARIABLE, "")
+    reviewer = settings.get(REVIEWER_VARIABLE, "")
+    if agent == earlier_agent or reviewer == NO_AGENT or reviewer not in ("", earlier_agent):
+        return {}
+    if not may_ask or agent == NO_AGENT or load_profile(agent, None, settings).reviewer is not None:
+        return {REVIEWER_VARIABLE: ""} if reviewer else {}
+    print_safe_text(
+        f"{agent} also reviews the work before you do. That costs one more run for each issue, three if it "
+        f"finds a fault, and one for the plan, within its limits. {REVIEWER_VARIABLE}=none turns that off."
+    )
+    return {REVIEWER_VARIABLE: agent}
 
 
 def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:

@@ -17,6 +17,7 @@ from bot.cli.up.data_folder import is_set_up
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
 from bot.config.folder import make_data_folder
 from bot.config.variables import (
+    AGENT_VARIABLE,
     NO_AGENT,
     NOTIFY_VARIABLE,
     PLANNER_VARIABLE,
@@ -25,8 +26,6 @@ from bot.config.variables import (
 )
 from bot.crews.settings import EXTRACTIVE
 from bot.system.terminal import has_terminal, substitute_program_name
-
-AGENT_VARIABLE = "ECOS_AGENT"
 
 
 def prepare_start(
@@ -51,13 +50,14 @@ def prepare_start(
     _save_and_apply_settings(terminal, notify_settings)
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
     if agent or (may_ask and is_first_time):
-        from bot.cli.up.first_run import prepare_agent  # noqa: PLC0415
+        from bot.cli.up.first_run import prepare_agent, prepare_reviewer  # noqa: PLC0415
 
         name = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
         if may_ask and is_first_time and not terminal.load_settings().get("ECOS_LLM"):
             _save_model(terminal, _ask_for_model(terminal.load_settings(), name))
         _save_planner(terminal, name, may_ask=may_ask)
-        _save_and_apply_settings(terminal, {AGENT_VARIABLE: name})
+        reviewer_settings = prepare_reviewer(terminal.load_settings(), name, may_ask=may_ask)
+        _save_and_apply_settings(terminal, {AGENT_VARIABLE: name, **reviewer_settings})
     elif options.yes:
         name = NO_MODEL
     else:

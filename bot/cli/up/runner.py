@@ -15,5 +15,7 @@ async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
     """
     profile = load_profile(agent, None, environment)
     await limit_new_profile(environment, profile)
+    if profile.reviewer_profile:
+        await limit_new_profile(environment, profile.reviewer_profile)
     # `ecos up` holds the wake lock itself, also without a runner.
     await run_profile({**environment, KEEP_AWAKE_VARIABLE: "no"}, profile)

@@ -32,7 +32,6 @@ from bot.state.feature_tables.attempts import (
     Usage,
     find_booking,
     find_intervention_reason,
-    get_usage_today,
 )
 from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import IssueId, Permission
@@ -92,6 +91,7 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> Page
         run_state = "running"
     else:
         run_state = "asking" if find_open_question(item, state) else "ended"
+    with_cost = await _may_see_cost(viewer, item)
     return {
         "item": viewer.describe_item(item),
         "target": format_item_path(viewer, item),
@@ -102,13 +102,25 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> Page
         "profile": last_attempt.profile if last_attempt else "",
         "attempts": last_attempt.number if last_attempt else 0,
         "seconds": total.time // 1000,
-        "dollars": total.cost / MICROS_PER_DOLLAR if await _may_see_cost(viewer, item) else None,
+        "dollars": total.cost / MICROS_PER_DOLLAR if with_cost else None,
+        "reviews": _describe_reviews(total, with_cost=with_cost),
         "pull_request": _describe_run_pull(viewer, run),
         "question": await describe_open_question(viewer, item),
         "may_stop": may_triage and workable and run_state == "running",
         "may_release": may_triage
         and run_state == "stopped"
         and identify_wait_for_person(item, state) is not None,
+    }
+
+
+def _describe_reviews(use: Usage, *, with_cost: bool) -> PageData | None:
+    """Describe the part of ``use`` that went into reviews, if any did."""
+    if not use.review_time:
+        return None
+    return {
+        "seconds": use.review_time // 1000,
+        "dollars": use.review_cost / MICROS_PER_DOLLAR if with_cost else None,
+        "estimated": with_cost and use.assumed_review_cost > 0,
     }
 
 
@@ -213,12 +225,13 @@ def _build_profile_row(
     pause = budget.pause
     use = sum(
         (_apply_latest_report(booking, parts).usage for booking in account.running),
-        get_usage_today(account, budget.now),
+        budget.used_today,
     )
     daily_limit = budget.limits.get("daily_dollars")
     today = {
         "seconds": use.time // 1000,
         "dollars": use.cost / MICROS_PER_DOLLAR,
+        "reviews": _describe_reviews(use, with_cost=True),
         "most_dollars": None if daily_limit is None else daily_limit / MICROS_PER_DOLLAR,
     }
     return {
@@ -267,6 +280,9 @@ def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool
         if with_cost and attempt.cost is not None
         else None,
         "estimated": with_cost and attempt.estimated,
+        "reviews": _describe_reviews(
+            sum((review.usage for review in attempt.reviews), Usage()), with_cost=with_cost
+        ),
         "ending": attempt.ending.value if attempt.ending else None,
         "result": _describe_attempt_result(viewer, attempt),
     }

@@ -166,6 +166,17 @@ RUNNER_METRICS = (
         ),
     ),
 )
+REVIEW_METRICS = (
+    _define_duration_metric(
+        "review-time", "time in which an agent reviewed issues or plans", "review-time", sum
+    ),
+    PerformanceMetric(
+        "review-cost",
+        "the part of the cost that went into these reviews",
+        "dollars",
+        lambda measurements: _compute_dollars({"cost": measurements["review-cost"]}),
+    ),
+)
 CREW_METRICS = (
     _define_count_metric(
         "drafts", "drafts begun, automatic updates included; they count for whoever asked"
@@ -181,11 +192,12 @@ CREW_METRICS = (
         "rejected", "drafts that a person rejected; they count for whoever asked", "drafts"
     ),
 )
-ALL_METRICS = (*WORK_METRICS, *RUNNER_METRICS, *CREW_METRICS)
+ALL_METRICS = (*WORK_METRICS, *RUNNER_METRICS, *REVIEW_METRICS, *CREW_METRICS)
 METRICS_BY_NAME = {
     "coordination-efficiency": ALL_METRICS,
     "work": WORK_METRICS,
     "runner": RUNNER_METRICS,
+    "reviews": REVIEW_METRICS,
     "crews": CREW_METRICS,
     **{metric.name: (metric,) for metric in ALL_METRICS},
 }

@@ -21,6 +21,8 @@ from bot.features.performance.progress import (
 )
 from bot.features.performance.slots import SlotTracker
 from bot.features.runs.facts import AttemptBegun
+from bot.features.runs.plan_review.facts import PlanReviewCharged
+from bot.features.runs.readings.review_facts import ReviewCharged
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
@@ -221,6 +223,11 @@ class SampleCollector:
                     self._leave_out_silence(item)
             case AttemptBegun(item, plan=plan, skills=skills):
                 self._slot_tracker.set_attempt_scope(item, (plan, skills))
+            case ReviewCharged(item, charge=charge) | PlanReviewCharged(item, charge=charge):
+                self._add_sample(item, charge.profile, "review-time", charge.time)
+                if charge.cost is not None:
+                    self._add_sample(item, charge.profile, "cost", charge.cost)
+                    self._add_sample(item, charge.profile, "review-cost", charge.cost)
             case drafts.DraftAsked(draft_id, item, _, by):
                 asker = (
                     str(TERMINAL_HOLDER)

@@ -24,6 +24,7 @@ class Problem(StrEnum):
     PAUSED = "paused"
     DAILY_LIMIT = "daily-limit"
     BROKEN_PROFILE = "broken-profile"
+    BROKEN_REVIEWER = "broken-reviewer"
     NO_TESTS = "no-tests"
     NO_PUSH = "no-push"
     NO_REPO_SCOPE = "no-repo-scope"
@@ -56,6 +57,14 @@ class PlannedAgent:
     profile: str
     limits: ProfileLimits
     is_connected: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedReviewer:
+    """The profile ``reviewer`` will review the work of ``profile``."""
+
+    profile: str
+    reviewer: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,3 +109,4 @@ class Preflight:
     base_tests: tuple[BaseTest, ...] = ()
     is_machine_checked: bool = False
     """Whether profiles, tests and disk were looked at. A bot does that only under ``ecos up``."""
+    reviewers: tuple[PlannedReviewer, ...] = ()

@@ -39,6 +39,10 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
     """Return a line for each agent with its limits, and for each repository with its commands."""
     connected = [agent for agent in preflight.agents if agent.is_connected]
     lines = [_describe_agent(agent, language) for agent in connected]
+    lines += (
+        _render("reviewer", language, profile=planned.profile, reviewer=planned.reviewer)
+        for planned in preflight.reviewers
+    )
     profiles = {commands.profile for commands in preflight.commands}
     lines += (
         _render(

@@ -475,6 +475,10 @@ class RunRow(Struct, frozen=True, kw_only=True):
     """How the last attempt ended, exactly. Unlike ``ending``, this field may gain new values."""
     assumed_dollars: float = 0
     """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
+    review_seconds: float = 0
+    """The part of ``seconds`` that reviews have used."""
+    review_dollars: float = 0
+    """The part of ``dollars`` that reviews have used."""
 
 
 class ProfileRow(Struct, frozen=True, kw_only=True):
@@ -503,6 +507,12 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The sentences that say which pause or fault holds up the profile's work, if one does."""
     is_planning: bool = False
     """Whether its agent plans a split now."""
+    reviewing: int = 0
+    """The number of reviews that its agent does now."""
+    review_seconds: float = 0
+    """The part of ``seconds`` that reviews have used."""
+    review_dollars: float = 0
+    """The part of ``dollars`` that reviews have used."""
 
 
 class RunListing(Struct, frozen=True):

@@ -70,6 +70,14 @@ class ProfileBudget:
         return [review for review in reviews if review and review.profile == self.profile]
 
     @property
+    def used_today(self) -> Usage:
+        """What the profile has used today, with its running reviews but without its running attempts."""
+        return sum(
+            (review.usage for review in self.running_reviews),
+            get_usage_today(self.account, self.now),
+        )
+
+    @property
     def is_busy(self) -> bool:
         """Whether an attempt, a reading or a review runs, and so reserves a part of the daily limits."""
         return bool(self.account.running or self.account.reading or self.running_reviews)

@@ -11,6 +11,7 @@ from bot.features.runs import (
     reading_arguments,
 )
 from bot.features.runs import drop_arguments as drops
+from bot.features.runs.plan_review import arguments as plan_reviews
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -210,6 +211,22 @@ REPORT_REVIEW = Operation(
     params=reading_arguments.ReportReview,
     result=bool,
     handler=lambda bot: _get_run_service(bot).record_review_use,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+TAKE_PLAN_REVIEW = Operation(
+    name="runs.take_plan_review",
+    params=plan_reviews.TakePlanReview,
+    result=plan_reviews.PlanReviewOffer,
+    handler=lambda bot: _get_run_service(bot).take_plan_review,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
+REPORT_PLAN_REVIEW = Operation(
+    name="runs.report_plan_review",
+    params=plan_reviews.ReportPlanReview,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).record_plan_review,
     effect=IDEMPOTENT,
     right=RUNNER,
 )

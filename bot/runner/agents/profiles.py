@@ -22,7 +22,7 @@ from bot.config.document import (
 )
 from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
-from bot.config.variables import is_credential
+from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, is_credential
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
 from bot.record.merge_tests import RepositoryPattern
@@ -106,8 +106,8 @@ class AgentLaunchProfile:
     bubblewrap: SharedPaths | None = None
     wrapper: Command = ()
     cleanup: Command = ()
-    reviewer: str = ""
-    """The name of the profile that reviews this one's work, if any."""
+    reviewer: str | None = None
+    """The name of the profile that reviews this one's work. It is empty for none, and None without the key."""
     reviewer_profile: "AgentLaunchProfile | None" = None
     """The settings with which that reviewer starts. It has no reviewer itself."""
     folder: Path = _SHIPPED_PROFILES_FILE.parent
@@ -214,6 +214,7 @@ def load_profiles(
         file = default_file
     if file is not None:
         profiles = _read_profiles_file(file, profiles)
+    profiles = _add_chosen_reviewer(profiles, environment)
     accepted = load_accepted_tests(environment)
     return {
         name: replace(
@@ -221,6 +222,22 @@ def load_profiles(
         )
         for name, profile in profiles.items()
     }
+
+
+def _add_chosen_reviewer(
+    profiles: dict[str, AgentLaunchProfile], environment: Mapping[str, str]
+) -> dict[str, AgentLaunchProfile]:
+    """Give the agent of the set-up the reviewer that was chosen there, unless its profile has that key."""
+    author = profiles.get(environment.get(AGENT_VARIABLE, "").strip())
+    name = environment.get(REVIEWER_VARIABLE, "").strip().casefold()
+    if author is None or author.reviewer is not None or name in ("", NO_AGENT):
+        return profiles
+    if name not in profiles:
+        raise Misconfigured(
+            f"{REVIEWER_VARIABLE}: there is no profile {quote_for_error(name)}: "
+            f"take one of {', '.join(sorted(profiles))}, or {NO_AGENT}"
+        )
+    return profiles | {author.name: replace(author, reviewer=name)}
 
 
 def _resolve_reviewer(

@@ -64,16 +64,22 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
 
 
 def _render_attempt_row(attempt: AgentAttempt, audience: Audience) -> Markdown:
-    minutes, seconds = divmod(round(attempt.time / 1000), 60)
+    review_time = sum(review.time for review in attempt.reviews)
     return TEXTS[audience.language].attempt(
         number=attempt.number,
         turn=bool(attempt.repairs),
         profile=attempt.profile,
         began=format_minute(attempt.began),
-        time=f"{minutes} min" if minutes else f"{seconds} s",
+        time=_format_time(attempt.time),
+        review_time=_format_time(review_time) if review_time else "",
         ending=attempt.ending or "",
         broke_off=attempt.broke_off,
     )
+
+
+def _format_time(milliseconds: int) -> str:
+    minutes, seconds = divmod(round(milliseconds / 1000), 60)
+    return f"{minutes} min" if minutes else f"{seconds} s"
 
 
 def _list_due_refreshes(

@@ -12,6 +12,7 @@ from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
+from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
 from bot.work.reasons import Status
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
@@ -43,6 +44,8 @@ def _awaits_agent(item: IssueId, work: WorkModel) -> bool:
     if not is_open_issue_in_served_repo(item, state) or work.find_open_child_work_items(item):
         return False
     if find_joined_pull(item, state) or find_unconfirmed_no_change(item, state):
+        return False
+    if is_manual_step(item, state):
         return False
     if work.get_status(item) is Status.IN_REVIEW:  # It has a pull request outside the run.
         return False

@@ -22,6 +22,12 @@ from bot.features.runs.chore_arguments import Chores, ListChores
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
+from bot.features.runs.plan_review.arguments import (
+    PlanReviewOffer,
+    ReportPlanReview,
+    TakePlanReview,
+)
+from bot.features.runs.plan_review.service import PlanReviewService
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
 from bot.features.runs.service import drops, listing, merge_tests, pins, requesting, reviews
@@ -87,6 +93,7 @@ class RunService:
         self._stale_work = tools.backlog.stale_work
         self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
         self.readings = ReadingService(calls)
+        self._plan_reviews = PlanReviewService(calls, self._runner_calls)
         self.reports = ReportStore()
         self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
@@ -257,6 +264,16 @@ class RunService:
     async def record_review_use(self, caller: Caller, params: ReportReview) -> bool:
         caller = await _build_agent_caller(caller, params.profile)
         return await reviews.record_review_use(self._runner_calls, caller, params)
+
+    async def take_plan_review(self, caller: Caller, params: TakePlanReview) -> PlanReviewOffer:
+        caller = await _build_agent_caller(caller, params.profile)
+        _validate_profile_name(params.reviewer)
+        return await self._plan_reviews.take_review(caller, params)
+
+    async def record_plan_review(self, caller: Caller, params: ReportPlanReview) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        self._starter.known_runners.note_sign_of_life(caller.holder.agent, None, caller.ports.now())
+        return await self._plan_reviews.record_report(caller, params)
 
     async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
         """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it

@@ -18,9 +18,9 @@ from bot.state.feature_tables.attempts import (
     PROFILE_ACCOUNTS,
     AgentAttempt,
     Run,
+    Usage,
     find_booking,
     find_intervention_reason,
-    get_usage_today,
 )
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import is_open_issue_in_served_repo
@@ -79,7 +79,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
     budget = build_budget(name, caller.state, caller.ports.now(), declared)
     pause = budget.pause
     running = budget.account.running
-    today = get_usage_today(budget.account, budget.now)
+    today = budget.used_today
     reached_limit = budget.exhausted_daily_limit
     return types.ProfileRow(
         name=name,
@@ -93,7 +93,10 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / MICROS_PER_DOLLAR,
         is_asking=runners.is_asking(name, budget.now),
         reached_daily_limit=reached_limit.value if reached_limit else None,
-        assumed_dollars=_sum_assumed_dollars(_list_attempts_ended_today(budget)),
+        assumed_dollars=_sum_assumed_dollars(_list_attempts_ended_today(budget), today),
+        reviewing=len(budget.running_reviews),
+        review_seconds=today.review_time / 1000,
+        review_dollars=today.review_cost / MICROS_PER_DOLLAR,
         obstacle=explain_pause_or_fault(budget, caller.build_work_model()),
     )
 
@@ -107,9 +110,10 @@ def _list_attempts_ended_today(budget: ProfileBudget) -> list[AgentAttempt]:
     ]
 
 
-def _sum_assumed_dollars(attempts: Iterable[AgentAttempt]) -> float:
-    """Return what was charged for those of ``attempts`` whose agent reported no cost."""
-    return sum(attempt.cost or 0 for attempt in attempts if attempt.estimated) / MICROS_PER_DOLLAR
+def _sum_assumed_dollars(attempts: Iterable[AgentAttempt], use: Usage) -> float:
+    """Return what was charged for those of ``attempts``, and the reviews in ``use``, whose agent reported no cost."""
+    for_attempts = sum(attempt.cost or 0 for attempt in attempts if attempt.estimated)
+    return (for_attempts + use.assumed_review_cost) / MICROS_PER_DOLLAR
 
 
 def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
@@ -121,6 +125,8 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
         else None
     )
     total = run.total + booking.usage if booking else run.total
+    if booking and booking.review:
+        total += booking.review.usage
     visible_pull = run.pull if run.pull and run.pull.repo in caller.sees else None
     ending = last_attempt.ending if last_attempt else None
     return types.RunRow(
@@ -135,5 +141,7 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
         exact_ending=ending.value if ending else None,
         needs=need.value if need else None,
         pull_request=str(caller.format_item_name(visible_pull)) if visible_pull else None,
-        assumed_dollars=_sum_assumed_dollars(run.attempts),
+        assumed_dollars=_sum_assumed_dollars(run.attempts, total),
+        review_seconds=total.review_time / 1000,
+        review_dollars=total.review_cost / MICROS_PER_DOLLAR,
     )

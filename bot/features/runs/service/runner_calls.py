@@ -4,9 +4,11 @@ from bot.api.calls import Calls
 from bot.errors import Outage, RequestParked
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
 from bot.features.runs.pin_facts import PushAnnounced
+from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.readings.review_facts import ReviewStartCalled, ReviewUseCalled
 from bot.record.text import Text
+from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
 from bot.vocabulary import IssueId, RepoId
 
 RunnerCall = (
@@ -18,6 +20,8 @@ RunnerCall = (
     | PushCalled
     | ReviewStartCalled
     | ReviewUseCalled
+    | PlanReviewCalled
+    | PlanReviewReported
 )
 _CallKey = tuple[type[RunnerCall], IssueId | RepoId]
 
@@ -56,7 +60,7 @@ class RunnerCalls:
         return {
             subject: str(parked)
             for (_, subject), parked in self._parked.items()
-            if isinstance(subject, IssueId)
+            if isinstance(subject, IssueId) and subject != PROFILES_PLACEHOLDER_ITEM
         }
 
     def _forget_settled_calls(self) -> None:
