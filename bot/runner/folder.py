@@ -165,6 +165,10 @@ class Folder:
         """Return the lock and the scratch folder for the readings of ``profile``."""
         return IssueFiles(self.root, f"{profile}#read")
 
+    def get_plan_review_files(self, profile: str) -> IssueFiles:
+        """Return the lock and the scratch folder with which the runners of ``profile`` have plans reviewed."""
+        return IssueFiles(self.root, f"{profile}#plan")
+
     def get_issue_files(self, item: str) -> IssueFiles:
         """Return the files of the issue ``item``, which is written as ``owner/name#12``."""
         return IssueFiles(self.root, item)

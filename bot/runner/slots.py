@@ -15,6 +15,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.merge_test_arguments import OfferMergeTests
 from bot.features.runs.operations import CHORES, LIST, NEXT, OFFER_MERGE_TESTS
+from bot.features.runs.plan_review.arguments import PlanReviewOffer
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -25,6 +26,7 @@ from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.cleaning import FolderCleaner
 from bot.runner.disk_guard import DiskGuard
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.plan_review.job import try_plan_review
 from bot.runner.reading.job import try_reading
 from bot.runner.result import AttemptResult
 from bot.runner.saved_reports import post_overdue_reports
@@ -36,6 +38,9 @@ SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 CLEANUP_INTERVAL_SECONDS = 60
 CHORE_POLL_SECONDS = 2
+PLAN_REVIEW_POLL_SECONDS = 5
+MAX_WAIT_FOR_PLAN_REVIEW_SECONDS = 180
+"""How long ``once`` waits for the bot to read the last push of a complete joint run."""
 MAX_REMOVAL_DELAY_SECONDS = 2
 """How long the removal of a workspace leaves processor and disk to slots that are starting their agents."""
 _DISK_REASON = "disk"
@@ -73,6 +78,7 @@ class AgentRunner:
         self._base_watch = BaseBranchWatcher(parts, work_request.runner)
         self._chore_watcher = ChoreWatcher()
         self._is_trying_chores = False
+        self._is_reviewing_plan = False
         self._cleaner = FolderCleaner(parts)
         self._attempt_ended = asyncio.Event()
         self._disk_guard = DiskGuard(parts, self._cleaner)
@@ -80,6 +86,16 @@ class AgentRunner:
         self._repositories_without_tests: set[str] = set()
         self._dollar_warning = build_dollar_limit_warning(parts.profile)
         parts.bot.on_outage_change = self._report_connection_change
+
+    @property
+    def _is_busy(self) -> bool:
+        return (
+            any(self.attempts.values())
+            or self._base_watch.is_busy
+            or self._is_trying_chores
+            or self._is_reviewing_plan
+            or bool(self._slots_awaiting_answer)
+        )
 
     def stop(self) -> None:
         """End the agents, keep their work, and give the issues back."""
@@ -108,6 +124,7 @@ class AgentRunner:
         if not self._once:
             side_tasks.append(asyncio.create_task(self._watch_chores()))
             side_tasks.append(asyncio.create_task(self._do_readings()))
+            side_tasks.append(asyncio.create_task(self._keep_reviewing_plans()))
         removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
         for task in (*side_tasks, removal_task):
             task.add_done_callback(self._stop_if_task_failed)
@@ -162,7 +179,11 @@ class AgentRunner:
                 wait_seconds = 0
             elif slot > max(answer.slots, 1):
                 break
-            elif await self._retest_failed_bases(answer) or await self._try_last_chores(slot):
+            elif (
+                await self._retest_failed_bases(answer)
+                or await self._try_last_chores(slot)
+                or await self._try_last_plan_review(answer)
+            ):
                 wait_seconds = 0
             else:
                 self._handle_no_work(answer)
@@ -238,6 +259,36 @@ class AgentRunner:
                         self._report_notice(f"{reading.profile} cannot read: {error}")
             await asyncio.sleep(CHORE_POLL_SECONDS)
 
+    async def _keep_reviewing_plans(self) -> None:
+        """Have complete joint runs reviewed beside the slots."""
+        while True:
+            await self._try_plan_review()
+            await asyncio.sleep(PLAN_REVIEW_POLL_SECONDS)
+
+    async def _try_last_plan_review(self, answer: runs.NextResult) -> bool:
+        """With ``once``, have a complete joint run reviewed before the runner ends. Return whether one was."""
+        if not self._once or self._is_busy or answer.more:
+            return False
+        deadline = time.monotonic() + MAX_WAIT_FOR_PLAN_REVIEW_SECONDS
+        self._is_reviewing_plan = True
+        try:
+            while (offer := await self._try_plan_review()).job is None:
+                if not offer.is_coming or time.monotonic() > deadline:
+                    return False
+                await asyncio.sleep(0.5)
+            return True
+        finally:
+            self._is_reviewing_plan = False
+
+    async def _try_plan_review(self) -> PlanReviewOffer:
+        request = self._work_request
+        if not (request.issue or self._disk_guard.lacks_room):
+            with suppress(Outage, OSError):  # The slots report a bot or a folder that fails.
+                return await try_plan_review(
+                    self._parts, request.plan, waits_for_checks=not self._once
+                )
+        return PlanReviewOffer()
+
     async def _withdraw_offer(self) -> None:
         """Tell the bot that new requests to merge cannot count on this runner. An older bot refuses the call."""
         withdrawal = OfferMergeTests(self._parts.profile.name, self._work_request.runner)
@@ -271,12 +322,7 @@ class AgentRunner:
         left to do.
         """
         self.idle_message = answer.message
-        is_busy = (
-            any(self.attempts.values())
-            or self._base_watch.is_busy
-            or self._is_trying_chores
-            or bool(self._slots_awaiting_answer)
-        )
+        is_busy = self._is_busy
         is_finished = self._once and not (is_busy or answer.more)
         has_new_reason = answer.reason != self._last_idle_reason and not self._slots_awaiting_answer
         if not is_busy and not self._stopping.is_set() and (is_finished or has_new_reason):

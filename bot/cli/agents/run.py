@@ -247,7 +247,10 @@ async def _run_agents(
             async with (
                 show_slot_table(runner),
                 stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
-                watch_profile(parts, options.profiles, apply_profile),
+                # The saved settings may name the reviewer.
+                watch_profile(
+                    replace(parts, environment=environment), options.profiles, apply_profile
+                ),
             ):
                 stopped = await _run_until_stopped(runner)
     if stopped:

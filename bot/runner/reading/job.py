@@ -16,6 +16,7 @@ from bot.runner.agents import launch, supervise
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
+from bot.runner.reading.attachments import load_attachments
 from bot.runner.reading.scratch import ScratchFolder
 from bot.system.files import remove_tree
 from bot.system.tasks import cancel_and_wait, wait_for
@@ -45,8 +46,13 @@ class _ReadingExecutor:
         self._parts = parts
         self._grant = grant
         folder = parts.folder.get_reading_files(parts.profile.name).scratch
+        attachments = load_attachments(
+            parts.folder,
+            grant.job,
+            lambda detail: parts.report(RunnerEvent(event="notice", detail=detail)),
+        )
         # Each reading has a new folder, since Windows may refuse to delete the last one.
-        self._scratch = ScratchFolder(parts, grant.job, folder / grant.token[:6])
+        self._scratch = ScratchFolder(parts, grant.job, folder / grant.token[:6], attachments)
         self._launch_job = launch.LaunchJob(
             profile=parts.profile.without_steps(),
             repository="",

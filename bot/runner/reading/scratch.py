@@ -9,11 +9,10 @@ from pathlib import Path
 from bot.config.plain_text import decode_leniently
 from bot.errors import Outage
 from bot.features.split.code.quotes import find_shared_phrases
-from bot.record.readings import INPUT_FOLDER, FoundQuotes, ReadingCheckout, ReadingJob
+from bot.record.readings import INPUT_FOLDER, FoundQuotes, InputFile, ReadingCheckout, ReadingJob
 from bot.runner.git.program import NULL_DEVICE
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
-from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.reading.attachments import load_attachments
+from bot.runner.parts import RunnerParts
 from bot.system.files import allow_long_path, remove_file, remove_tree
 from bot.system.private_files import make_private_folder
 from bot.text.credential_files import is_likely_credential_path
@@ -25,22 +24,22 @@ _WITHOUT_USER_SETTINGS = {"GIT_CONFIG_GLOBAL": NULL_DEVICE, "GIT_CONFIG_NOSYSTEM
 class ScratchFolder:
     """The files of one reading, below ``root``. The methods raise Outage and OSError."""
 
-    def __init__(self, parts: RunnerParts, job: ReadingJob, root: Path) -> None:
+    def __init__(
+        self, parts: RunnerParts, job: ReadingJob, root: Path, attachments: Sequence[InputFile] = ()
+    ) -> None:
         self.workspace = root / "work"
         self.empty_folder = root / "empty"
         """What a wrapper mounts in place of a clone."""
         self._parts = parts
         self._job = job
         self._root = root
-        self._attachments = load_attachments(
-            parts.folder,
-            job,
-            lambda detail: parts.report(RunnerEvent(event="notice", detail=detail)),
-        )
-        self._copies: dict[int, Copy] = {}
+        self._attachments = attachments
+        self.copies: dict[int, Copy] = {}
+        """The clone and the commit of each checkout, by its repository's id."""
+        self.default_tips: dict[int, str] = {}
 
     async def fill(self) -> None:
-        """Write the default branch of each repository, and the other files."""
+        """Write the files of each repository, and the other files."""
         inputs = self.workspace / INPUT_FOLDER
         for folder in (self._root.parent, self._root, self.empty_folder, self.workspace, inputs):
             make_private_folder(folder)
@@ -49,7 +48,7 @@ class ScratchFolder:
             name = name if is_valid_copy_name(name) else f"_{name}"
             (inputs / name).write_bytes(file.text.encode(errors="replace"))
         for checkout in self._job.checkouts:
-            copy = self._copies[checkout.id] = await self._fetch_copy(checkout)
+            copy = self.copies[checkout.id] = await self._fetch_copy(checkout)
             await self._write_copy(copy, self.workspace / copy.name)
         # Some agents refuse to start outside a repository, and others would take one further up for theirs.
         git = self._parts.workspaces.git.in_folder(self.workspace, **_WITHOUT_USER_SETTINGS)
@@ -63,7 +62,7 @@ class ScratchFolder:
         attached = (file.text for file in self._attachments)
         found = [FoundQuotes(None, await asyncio.to_thread(find_shared_phrases, texts, attached))]
         folder = self._root / "compared"
-        for repository_id, copy in self._copies.items():
+        for repository_id, copy in self.copies.items():
             await asyncio.to_thread(remove_tree, folder)
             await self._write_copy(copy, folder)
             phrases = await asyncio.to_thread(
@@ -79,7 +78,10 @@ class ScratchFolder:
         if not is_valid_copy_name(checkout.folder):
             raise Outage(f"no folder on this machine can be called {checkout.folder}")
         clone = self._parts.workspaces.get_clone(remote)
-        return Copy(checkout.folder, clone, await clone.fetch_tip(remote, ""))
+        tip = self.default_tips[checkout.id] = await clone.fetch_tip(remote, "")
+        if checkout.commit:
+            await clone.fetch(remote)
+        return Copy(checkout.folder, clone, checkout.commit or tip)
 
     async def _write_copy(self, copy: Copy, folder: Path) -> None:
         make_private_folder(folder)
