@@ -6,6 +6,7 @@ import pytest
 
 from bot.cli.up import browser
 from bot.cli.up.data_folder import choose_data_folder
+from bot.cli.up.first_run import prepare_reviewer
 from bot.cli.up.model import decide_code_access, parse_model_choice
 from bot.cli.up.needs import NeedsTracker
 from bot.cli.up.preparation import choose_planner_setting
@@ -14,6 +15,7 @@ from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
+from bot.runner.agents.profiles import load_profile
 from tests.features.awareness.needs_harness import view
 from tests.features.runs.run_harness import NUMBER, WAZAA, start_polling
 
@@ -134,3 +136,29 @@ def test_agent_becomes_the_planner_only_if_a_person_without_a_model_picks_it(
     settings, agent, may_ask, planner
 ):
     assert choose_planner_setting(settings, agent, may_ask=may_ask) == planner
+
+
+@pytest.mark.parametrize(
+    ("settings", "keys", "may_ask", "reviewer"),
+    [
+        ({}, "", True, "kilo"),
+        ({}, "", False, None),
+        ({"ECOS_AGENT": "kilo"}, "", True, None),
+        ({"ECOS_REVIEWER": "none"}, "", True, None),
+        ({"ECOS_AGENT": "claude", "ECOS_REVIEWER": "claude"}, "", False, None),
+        ({}, "reviewer: claude", True, "claude"),
+        ({"ECOS_AGENT": "kilo", "ECOS_REVIEWER": "kilo"}, "reviewer: false", True, None),
+    ],
+)
+def test_agent_reviews_its_work_only_if_a_person_picks_it_and_is_told(
+    tmp_path, capsys, *, settings, keys, may_ask, reviewer
+):
+    (tmp_path / "ecos").mkdir()
+    (tmp_path / "ecos/profiles.yml").write_text(f"kilo: {{{keys}}}")
+    settings = settings | {"XDG_CONFIG_HOME": str(tmp_path)}
+
+    settings |= prepare_reviewer(settings, "kilo", may_ask=may_ask) | {"ECOS_AGENT": "kilo"}
+
+    chosen = load_profile("kilo", None, settings).reviewer_profile
+    assert (chosen and chosen.name) == reviewer
+    assert ("ECOS_REVIEWER=none turns that off" in capsys.readouterr().out) == (reviewer == "kilo")

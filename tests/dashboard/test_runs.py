@@ -30,6 +30,7 @@ from tests.dashboard.visitor import (
     sign_in_with_key,
 )
 from tests.features.claims.harness import AgentHarness
+from tests.features.runs.review_harness import begin_review, report_review
 from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
@@ -286,3 +287,14 @@ def test_writer_sees_profiles_of_own_repositories_when_the_newest_run_is_elsewhe
     assert [profile["name"] for profile in Visitor(harness, "rita").json("/runs")["profiles"]] == [
         "ada"
     ]
+
+
+def test_reviews_are_shown_apart_and_their_cost_only_with_write_access() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    begin_review(harness, job)
+    report_review(harness, job, 120, 0.37)
+
+    for page in ("/runs", f"/runs/gerivdb/WAZAA/{job.number}"):
+        assert "reviews included: 2 min, $0.37" in Visitor(harness, "anna").html(page)
+        assert "0.37" not in str(Visitor(harness, "tom").json(page))

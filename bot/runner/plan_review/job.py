@@ -119,6 +119,7 @@ class _PlanReviewExecutor:
                 if work.done():
                     review = work.result()
                     await self._report(review)
+                    self._tell_result(review)
                     return
             self._tell(f"The review of {self._job.item} is stopped.")
         finally:
@@ -128,7 +129,7 @@ class _PlanReviewExecutor:
                 await wait_for(self._report(review), LAST_REPORT_TIMEOUT_SECONDS)
 
     async def _report(self, review: ModelReview | None = None) -> bool:
-        """Tell the bot what the review has used, and return whether it may go on. This outlasts a restart of the bot."""
+        """Tell the bot what the review has used, and return whether it may go on. This waits out an outage."""
         report = ReportPlanReview(
             profile=self._parts.profile.name,
             name=self._name,
@@ -159,9 +160,14 @@ class _PlanReviewExecutor:
             return ModelReview(
                 reviewer, error.failure if isinstance(error, NotReviewed) else ReviewFailure.FAILED
             )
-        found = f"something worth a look: see `ecos plan {plan}`" if review.findings else "nothing"
-        self._tell(f"{reviewer} has reviewed the plan {plan}, and found {found}.")
         return review
+
+    def _tell_result(self, review: ModelReview) -> None:
+        if review.failure:
+            return
+        plan = self._job.item
+        found = f"something worth a look: see `ecos plan {plan}`" if review.findings else "nothing"
+        self._tell(f"{review.profile} has reviewed the plan {plan}, and found {found}.")
 
     def _tell(self, words: str) -> None:
         detail = self._launch_job.secrets.mask(words)

@@ -15,7 +15,7 @@ MAX_QUOTED_PLAN_CHARS = 30_000
 _TASK_TEMPLATE = """\
 # Review the plan {item} as a whole
 
-The plan below was split into issues, and agents did each of them alone. Nobody has looked at the whole yet. A maintainer
+The plan below was split into issues, and agents did each of them alone. Nobody has seen the whole yet. A maintainer
 will read your review, and then decide whether to merge all pull requests. Find out what is missing, and what does not
 fit together. Much work is sound, and a false alarm costs the maintainer's time too.
 

@@ -12,6 +12,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+import httpx
 import pytest
 from immutables import Map
 
@@ -139,6 +140,12 @@ class Laptop:
             os.close(keyboard)
             os.close(terminal)
             print(up.output)
+
+
+async def read_page(up, path):
+    address = (await up.says("Dashboard: ")).replace("/?", f"{path}?")
+    async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
+        return (await browser.get(address)).raise_for_status().text
 
 
 def make_world(names):

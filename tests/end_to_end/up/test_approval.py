@@ -6,14 +6,13 @@ import shutil
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
-import httpx
 import pytest
 
 from bot.cli.client.ledger import open_ledger_view
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from tests.end_to_end.process import spawn_ecos
-from tests.end_to_end.up.laptop import AGENT
+from tests.end_to_end.up.laptop import AGENT, read_page
 from tests.end_to_end.up.tutorial_reader import run_to_its_end
 
 pytestmark = pytest.mark.anyio
@@ -41,12 +40,6 @@ async def propose_split(laptop, *options):
         await up.says("Ctrl-C")
         _, output = await laptop.run("split", "plan.md", "--repository", "core", "--yes")
         yield up, re.search(r"approve (\w{8})", output)[1]
-
-
-async def read_page(up, path):
-    address = (await up.says("Dashboard: ")).replace("/?", f"{path}?")
-    async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
-        return (await browser.get(address)).raise_for_status().text
 
 
 async def test_base_is_tested_in_the_wrapper_and_its_failure_is_reported_after_the_approval(laptop):
@@ -145,3 +138,12 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
         (pull,) = await up.until(lambda: laptop.list_pulls("app"))
     assert "Diary" in pull.title
     assert "no open issue" not in up.output
+
+
+@pytest.mark.long
+async def test_approval_names_the_reviewer_and_says_that_its_program_is_missing(laptop):
+    write_profile(laptop, reviewer="codex")
+    async with propose_split(laptop) as (up, draft):
+        page = await read_page(up, f"/drafts/{draft}")
+    assert f"codex reviews the work of {AGENT}" in page
+    assert "The reviewer codex cannot start" in page

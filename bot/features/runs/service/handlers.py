@@ -258,7 +258,10 @@ class RunService:
 
     async def begin_review(self, caller: Caller, params: BeginReview) -> ReviewAllowance:
         caller = await _build_agent_caller(caller, params.profile)
-        _validate_profile_name(params.reviewer)
+        if (
+            caller.for_terminal
+        ):  # So that the operator can pause and limit a reviewer without a runner.
+            await self.enroll_profile(caller, types.Enroll(params.reviewer))
         return await reviews.begin_review(self._runner_calls, caller, params)
 
     async def record_review_use(self, caller: Caller, params: ReportReview) -> bool:

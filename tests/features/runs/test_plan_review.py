@@ -1,0 +1,202 @@
+"""When the bot gives out the review of a whole plan, what the reviewer gets, and how the result is described."""
+
+from itertools import count
+
+import pytest
+
+from bot.features.runs import arguments as runs
+from bot.features.runs.plan_review.arguments import ReportPlanReview, TakePlanReview
+from bot.features.runs.plan_review.report import describe_plan_review
+from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import ModelReview, ReviewFinding
+from bot.vocabulary import Language
+from bot.work.manual_steps import MANUAL_STEP_LABEL
+from tests.features.awareness.needs_harness import view
+from tests.features.claims.harness import MINUTE
+from tests.features.runs.joint_harness import API, JointHarness
+from tests.features.runs.review_harness import begin_review, get_profile_row, report_review
+from tests.features.runs.run_harness import PROFILE
+
+FINDING = ReviewFinding("Nothing stores the cards.", "WAZAA/1.py:1")
+
+
+class PlanHarness(JointHarness):
+    def __init__(self, **more):
+        super().__init__(**more)
+        self.names = map(str, count())
+
+    def do_issue(self):
+        job = self.job()
+        begin_review(self, job, dollars=0)
+        report_review(self, job, 60, 0)
+        return self.join(job)
+
+    def ask_for_review(self, **fields):
+        name = next(self.names)
+        offer = self.ask(
+            TakePlanReview(
+                profile=PROFILE,
+                name=name,
+                reviewer=PROFILE,
+                limits=runs.ProfileLimits(),
+                waits_for_checks=False,
+                **fields,
+            )
+        )
+        if offer.job:
+            self.review_name = name
+        return offer
+
+    def take(self, **fields):
+        self.settle()
+        return self.ask_for_review(**fields).job
+
+    def report(self, review=ModelReview(PROFILE, findings=(FINDING,)), dollars=0.25):
+        return self.ask(ReportPlanReview(PROFILE, self.review_name, 120, dollars, review))
+
+    def describe(self, language=Language.ENGLISH):
+        return describe_plan_review(self.id(self.plan), view(self), language)
+
+
+def test_complete_run_is_reviewed_once_also_across_restarts():
+    harness = PlanHarness(parts=2)
+    harness.do_issue()
+    assert harness.take() is None
+    pull = harness.do_issue()
+
+    [checkout] = harness.take().checkouts
+
+    assert checkout.commit == harness.state.heads[harness.id(pull)]
+    assert harness.take() is None
+    harness.die()
+    harness.settle()
+    harness.report()
+    harness.die()
+    harness.settle()
+    assert harness.take() is None
+    report = harness.describe()
+    assert (report.status, report.findings, report.is_outdated) == (
+        "worth-a-look",
+        (FINDING,),
+        False,
+    )
+    assert "a trouvé 1 point à regarder" in harness.describe(Language.FRENCH).words
+    row = get_profile_row(harness)
+    assert (row.attempts, row.review_seconds, row.review_dollars) == (2, 240, 0.25)
+
+
+def test_each_push_outdates_the_review_but_there_are_at_most_three():
+    harness = PlanHarness()
+    pull = harness.do_issue()
+
+    for number in range(3):
+        assert harness.take()
+        harness.report()
+        harness.does(acts.Push, "anna", pull, {"more.py": str(number)})
+        assert harness.describe().words.startswith("Outdated")
+
+    assert harness.take() is None
+
+
+def test_run_that_was_done_without_a_reviewer_gets_no_review():
+    harness = PlanHarness()
+    harness.join(harness.job())
+
+    assert harness.take() is None
+    assert harness.describe() is None
+
+
+def test_review_of_a_lost_runner_is_charged_and_not_repeated():
+    harness = PlanHarness()
+    harness.do_issue()
+    harness.limit(dollars=2)
+    harness.take()
+    assert harness.report(None, dollars=None)
+
+    harness.wait(5 * MINUTE)
+
+    assert harness.take() is None
+    report = harness.describe()
+    assert (report.status, report.seconds, report.dollars) == ("not-reviewed", 150, 2)
+
+
+def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
+    harness = PlanHarness()
+    harness.do_issue()
+    harness.limit(daily_minutes=2)
+
+    assert harness.take() is None
+    assert "daily limit" in harness.describe().words
+    applied = harness.state.applied
+    harness.ask_for_review()
+    assert harness.state.applied == applied
+    harness.limit(daily_minutes=12)
+    assert harness.take().seconds == 600
+    harness.add(API)
+    assert harness.next().reason == "daily_minutes"
+
+
+def test_plan_of_an_outsider_is_reviewed_only_after_its_text_is_approved():
+    harness = PlanHarness()
+    harness.plan = harness.open("rita", API, "A plan", "Sell gift cards.")
+    harness.add(API)
+    harness.settle()
+    harness.ask(runs.Together(harness.plan))
+    harness.do_issue()
+
+    assert harness.take() is None
+    assert "approve-text" in harness.describe().words
+    harness.says("anna", harness.plan, "/ecos approve-text")
+    assert harness.take().text == "Sell gift cards."
+
+
+def test_code_of_a_profile_that_may_have_a_wrapper_goes_only_to_a_wrapped_reviewer():
+    harness = PlanHarness()
+    harness.ask(runs.Enroll("boxed"))
+    job = harness.ask(runs.Next("boxed", "laptop", plan=harness.plan, can_join=True)).job
+    harness.ask(runs.End("boxed", job.token, AgentAttemptEnding.TESTS_FAILED))
+    harness.settle()
+    harness.do_issue()
+
+    assert harness.take() is None
+    assert harness.take(has_wrapper=True)
+
+
+@pytest.mark.long
+def test_dropped_issue_and_manual_step_hold_up_no_review_and_are_named():
+    harness = PlanHarness(parts=3)
+    harness.does(acts.CloseIssue, "anna", harness.issues[1], False)
+    harness.does(acts.AddLabel, "anna", harness.issues[2], MANUAL_STEP_LABEL)
+    harness.do_issue()
+
+    assert [issue.standing for issue in harness.take().issues] == [
+        "in these changes",
+        "dropped",
+        "elsewhere",
+    ]
+
+
+@pytest.mark.long
+def test_polling_bot_tells_the_runner_to_wait_until_it_has_read_the_last_push():
+    harness = PlanHarness(parts=2, polls=True)
+    harness.do_issue()
+    harness.settle()
+    harness.do_issue()
+
+    offer = harness.ask_for_review()
+
+    assert (offer.job, offer.is_coming) == (None, True)
+    assert harness.take()
+
+
+@pytest.mark.long
+def test_merge_does_not_wait_for_a_running_review_and_stops_it():
+    harness = PlanHarness()
+    pull = harness.do_issue()
+    harness.take()
+
+    harness.says("anna", pull, "/ecos merge --despite-checks")
+
+    assert not harness.is_open(pull), harness.list_reply_texts(pull)[-1]
+    assert not harness.report(None)
