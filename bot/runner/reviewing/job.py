@@ -1,24 +1,13 @@
 """Lets a reviewer's agent examine one commit in a checkout of its own, and takes its answer."""
 
-import secrets
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from bot.crews.strict_json import MalformedJson
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.reviews.answer import (
-    list_named_paths,
-    list_unproven_criteria,
-    read_review_answer,
-    verify_places,
-)
-from bot.record.draft import CrewFault
-from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview, ReviewFailure, clean_record
-from bot.record.readings import ANSWER_FILE, ReadingOrder
+from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview
 from bot.runner.agents.launch import LaunchJob, list_secret_values
-from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.commit_tests import CommitTester, run_set_up
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -28,22 +17,17 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reviewing.agent_files import reset_agent_files
-from bot.runner.reviewing.booking import NotReviewed
+from bot.runner.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.reviewing.change import ReviewedChange, count_lines, read_change
 from bot.runner.reviewing.prompt import (
     DIFF_FILE,
     ReviewMaterial,
-    render_correction_prompt,
     render_review_prompt,
 )
 from bot.runner.work_tests import PassedWork
 from bot.system.files import remove_tree
 from bot.text.criteria import list_criteria
-from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import Language
-
-MAX_ANSWERS = 2
-"""A reviewer may correct its answer once."""
 
 
 def hand_to_reviewer(job: LaunchJob, reviewer: AgentLaunchProfile) -> LaunchJob:
@@ -97,7 +81,14 @@ class ReviewJob:
                 is_set_up=failure is None,
                 reset_files=reset_files[:MAX_PROOF_ROWS],
             )
-            return await self._ask_until_valid(agent, launch_job, material, change)
+            return await ask_until_valid(
+                agent,
+                launch_job,
+                task=render_review_prompt(material),
+                answer_file=material.answer_file,
+                criteria=material.criteria,
+                count_lines=partial(count_lines, self._git, change),
+            )
 
     def _gather_material(self, change: ReviewedChange, set_up_job: LaunchJob) -> ReviewMaterial:
         commands = self.parts.profile.test_commands_for(self.job.repository)
@@ -114,59 +105,12 @@ class ReviewJob:
             proof=CommitProof(self.passed.earlier_tests, self.passed.test_output),
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,
-            # The author's tests run here, and could write an answer under a name that they know.
-            answer_file=ANSWER_FILE.replace(".", f"-{secrets.token_hex(4)}."),
+            answer_file=name_answer_file(),
             language=Language(self.job.language),
         )
-
-    async def _ask_until_valid(
-        self,
-        agent: ReadingAgent,
-        launch_job: LaunchJob,
-        material: ReviewMaterial,
-        change: ReviewedChange,
-    ) -> ModelReview:
-        """Ask for the review, and once more if the answer has a mistake. Return the last one that could be read."""
-        task = prompt = render_review_prompt(material)
-        review = None
-        for number in range(MAX_ANSWERS):
-            order = ReadingOrder(number, launch_job.secrets.mask(prompt))
-            result = await agent.ask(launch_job, order, material.answer_file)
-            if result.fault:
-                mistake = NotReviewed(result.fault, result.detail)
-            else:
-                try:
-                    written = read_review_answer(
-                        result.answer, material.criteria, self.reviewer.name
-                    )
-                except MalformedJson as error:
-                    mistake = NotReviewed(CrewFault.INVALID_ANSWER, str(error))
-                else:
-                    written = clean_record(written, partial(_clean_words, launch_job))
-                    line_counts = await count_lines(self._git, change, list_named_paths(written))
-                    review = verify_places(written, line_counts)
-                    if not (unproven := list_unproven_criteria(written, line_counts)):
-                        break
-                    detail = f"the criteria {unproven} are called met without one PATH:LINE that the commit has"
-                    mistake = NotReviewed(CrewFault.INVALID_ANSWER, detail)
-            if mistake.failure is not ReviewFailure.BAD_ANSWER:
-                break
-            add_to_log(
-                launch_job.log, launch_job.secrets.mask(f"--- its answer is not valid: {mistake}")
-            )
-            prompt = render_correction_prompt(task, result.answer, str(mistake))
-        if review is None:
-            raise mistake
-        return review
 
 
 def _write_diff(path: Path, diff: str) -> None:
     remove_tree(path.parent)  # The author may have committed a link there.
     path.parent.mkdir()
     path.write_bytes(diff.encode(errors="replace"))
-
-
-def _clean_words(job: LaunchJob, words: str) -> str:
-    """Return a reviewer's ``words`` without secrets, and with paths from its checkout."""
-    masked = job.secrets.mask(strip_invisible_characters(words))
-    return masked.replace(str(job.workspace), ".").replace(job.workspace.as_posix(), ".")

@@ -14,6 +14,7 @@ from bot.vocabulary import Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import MINUTE
+from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.features.runs.joint_harness import API, JointHarness
 from tests.features.runs.review_harness import begin_review, get_profile_row, report_review
 from tests.features.runs.run_harness import PROFILE
@@ -192,7 +193,7 @@ def test_polling_bot_tells_the_runner_to_wait_until_it_has_read_the_last_push():
 
 @pytest.mark.long
 def test_merge_does_not_wait_for_a_running_review_and_stops_it():
-    harness = PlanHarness()
+    harness = PlanHarness(policy=MERGE_ENABLED_POLICY, store=build_store())
     pull = harness.do_issue()
     harness.take()
 

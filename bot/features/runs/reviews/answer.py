@@ -37,8 +37,9 @@ class _WrittenFinding:
 
 @dataclass(frozen=True, slots=True)
 class _WrittenAnswer:
-    criteria: tuple[_WrittenCriterion, ...]
     findings: tuple[_WrittenFinding, ...]
+    criteria: tuple[_WrittenCriterion, ...] = ()
+    """The review of a plan has none."""
 
 
 def read_review_answer(text: str, criteria: Sequence[str], profile: str) -> ModelReview:
