@@ -7,6 +7,7 @@ import pytest
 from bot.lab.runs.lab import TOKEN, shop
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
+from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
@@ -34,9 +35,10 @@ async def run_plan(machine, seen_folder, answer):
     )
 
 
-async def read_review(machine):
-    _, output = await machine.lab.command("plan", PLAN, "--json")
-    return json.loads(output)["plan_review"]
+async def run_command(machine, *arguments):
+    code, output, errors = await ecos(machine.lab.environment(), *arguments)
+    assert code == 0, errors
+    return output
 
 
 @pytest.mark.long
@@ -55,11 +57,11 @@ async def test_reviewer_gets_all_pull_requests_and_its_findings_are_shown_with_v
         for name in ("api", "web"):
             assert (seen / name / "issue-1.txt").read_text() == f"shop/{name}#1\n"
             assert f"+shop/{name}#1" in (seen / f"ecos-input/{name}.diff").read_text()
-        review = await read_review(machine)
+        review = json.loads(await run_command(machine, "plan", PLAN, "--json"))["plan_review"]
         assert [finding["place"] for finding in review["findings"]] == ["web/issue-1.txt:1", ""]
-        assert "The page reads another table." in (await machine.lab.command("plan", PLAN))[1]
-        assert "of which reviews: " in (await machine.lab.command("run", "status"))[1]
-        assert "review-time" in (await machine.lab.command("crewai", "--monitor-performance"))[1]
+        assert "The page reads another table." in await run_command(machine, "plan", PLAN)
+        assert "of which reviews: " in await run_command(machine, "run", "status")
+        assert "review-time" in await run_command(machine, "crewai", "--monitor-performance")
         await machine.lab.until(
             lambda: "s of review |" in "".join(machine.lab.comments("shop/api#1"))
         )

@@ -1,12 +1,12 @@
 """Describes the review of a plan for the terminal and the dashboard. Pure."""
 
+import json
 from typing import Literal
-
-import msgspec
 
 from bot.features.runs.plan_review.completion import is_outdated
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
+from bot.record.plain import from_plain
 from bot.record.proof import ReviewFinding
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
@@ -56,7 +56,7 @@ def describe_plan_review(
     stored = audience.words(review.findings) if review.findings else "[]"
     if stored is None:
         return None
-    findings = msgspec.json.decode(stored, type=tuple[ReviewFinding, ...])
+    findings = from_plain(tuple[ReviewFinding, ...], json.loads(stored))
     visible = {
         pull: head
         for pull, head in review.heads

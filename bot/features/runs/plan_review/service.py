@@ -1,8 +1,7 @@
 """Gives the review of a complete joint run to one of its runners, and takes the result."""
 
+import json
 from contextlib import suppress
-
-import msgspec
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -25,6 +24,7 @@ from bot.features.runs.service.units import (
     convert_limits_to_settings,
 )
 from bot.frozen import replace
+from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -156,7 +156,7 @@ class PlanReviewService:
             await self._runner_calls.submit(call)
             return
         text = self._calls.build_text(
-            msgspec.json.encode(clean_record(review.findings, str)).decode(), plan
+            json.dumps(to_plain(clean_record(review.findings, str))), plan
         )
         await self._runner_calls.submit(replace(call, findings=text.id), text)
 
