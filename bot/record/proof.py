@@ -159,7 +159,7 @@ def clean_record(
     """Return ``record`` with ``clean`` applied to each text in it, and with texts and lists cut to their limits."""
     cleaned: Any = record
     if type(record) is str:
-        text = clean(record).encode(errors="replace").decode()  # A file's name may be no Unicode.
+        text = clean(cleaned).encode(errors="replace").decode()  # A file's name may be no Unicode.
         cleaned = text[: max_chars - 1] + "…" if len(text) > max_chars else text
     elif isinstance(record, tuple):
         cleaned = tuple(clean_record(row, clean, max_chars) for row in record[:MAX_PROOF_ROWS])

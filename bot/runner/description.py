@@ -76,10 +76,24 @@ class Report:
 
 
 def has_news(job: RunnerJob, report: Report) -> bool:
-    """Return whether the report of a repair is worth a comment."""
+    """Return whether the report of a repair changes anything on the pull request."""
+    return is_worth_comment(job, report) or bool(find_changed_verdicts(job, report))
+
+
+def is_worth_comment(job: RunnerJob, report: Report) -> bool:
+    """Return whether a repair gets a comment."""
+    # A comment counts as the answer to people's remarks, so a mere merge of the base gets none.
+    has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(
+        job, job.judged_commits
+    )
     has_caveat = report.broke_off or report.only_in_workspace
     has_words = report.summary or report.ignored or report.undone_edits
-    return bool(has_words or has_caveat or find_changed_verdicts(job, report))
+    return bool(has_words or has_caveat or has_new_doubt)
+
+
+def _list_doubts(job: RunnerJob, commits: Sequence[JudgedCommit]) -> set[str]:
+    reasons = _judge_commits(job, job.number, commits).reasons
+    return {reason.words for reason in reasons if reason.cause.verdict is Verdict.WORTH_A_LOOK}
 
 
 def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVerdict]:
@@ -320,7 +334,7 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         _render_code_list(texts.undone_edits(), report.undone_edits, length // 4),
         _render_code_list(texts.ignored(), report.ignored, length // 2),
-        review and _join_blocks(texts.review_heading(), review),
+        review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
     )
 
 

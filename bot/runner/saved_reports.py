@@ -15,6 +15,7 @@ from bot.runner.comments import post_comment_once
 from bot.runner.description import (
     Report,
     find_changed_verdicts,
+    is_worth_comment,
     render_report_marker,
     render_update_comment,
     update_verdicts,
@@ -66,8 +67,11 @@ async def post_report(
     results = {verdict.result for verdict in find_changed_verdicts(job, report).values()}
     if results and (is_newest or results == {Verdict.WORTH_A_LOOK}):
         await edit_description(parts.pulls, pull, partial(update_verdicts, job, report))
-    comment = render_update_comment(job, report)
-    await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))
+    if is_worth_comment(job, report):
+        comment = render_update_comment(job, report)
+        await post_comment_once(
+            parts.pulls.github, pull, comment, render_report_marker(job, report)
+        )
     remove_file(locate_report(parts.folder, job.item, job.turn))
 
 

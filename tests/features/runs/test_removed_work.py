@@ -91,9 +91,9 @@ class Morning(JointHarness):
             replace(pull, branch=replace(pull.branch, base=base))
         )
 
-    def report(self, job, commit=None):
+    def report(self, job, commit=None, proof=None):
         work = runs.PushedWork(
-            branch=job.joint.branch, commit=commit or self.branch.head, summary="Done."
+            branch=job.joint.branch, commit=commit or self.branch.head, summary="Done.", proof=proof
         )
         self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=200, delivered=work)
         self.settle()

@@ -1,0 +1,110 @@
+"""Which verdict the commits of an issue get."""
+
+import pytest
+
+from bot.features.runs.verdicts.rule import (
+    IssueVerdict,
+    JudgedCommit,
+    VerdictCause,
+    VerdictReason,
+    add_commit,
+    judge_issue,
+)
+from bot.features.runs.verdicts.wording import word_verdict
+from bot.frozen import replace
+from bot.record.codec import encode_document
+from bot.record.proof import (
+    MAX_PROOF_BYTES,
+    CommitProof,
+    CriterionAnswer,
+    CriterionStatus,
+    EarlierTestsCheck,
+    EarlierTestsOutcome,
+    ModelReview,
+    ReviewFailure,
+    ReviewFinding,
+    SuiteCounts,
+    clean_proof,
+)
+from bot.vocabulary import Language
+
+AGREES = ModelReview("judge")
+OBJECTS = ModelReview("judge", findings=(ReviewFinding("A stub."),))
+FAILED = ModelReview("judge", ReviewFailure.LIMIT)
+ONE, TWO = SuiteCounts(1), SuiteCounts(2)
+
+
+def commit(outcome="not-needed", review=None, **check):
+    proof = CommitProof(EarlierTestsCheck(EarlierTestsOutcome(outcome), **check), review=review)
+    return JudgedCommit(1, "", proof, weakens_tests=proof.fails_earlier_tests)
+
+
+def answer(criterion, status):
+    return commit(
+        review=ModelReview("judge", criteria=(CriterionAnswer(criterion, CriterionStatus(status)),))
+    )
+
+
+BROKEN_OFF = replace(commit(), broke_off=True)
+STORIES = {
+    "nothing-found": [
+        ("no-reviewer", commit()),
+        ("adds-no-test", commit(adds_no_test=True)),
+        ("tests-hold", commit(before=ONE, after=SuiteCounts(1, skipped=1))),
+        ("tests-hold", commit("fail"), commit("pass", restored_commits=("0",))),
+        ("tests-hold", commit("pass", before=TWO, after=ONE), commit(after=TWO)),
+        ("tests-hold", commit(had_no_test=True), commit()),
+        ("reviewer-agrees", commit(review=OBJECTS), commit(review=AGREES)),
+        ("reviewer-agrees", BROKEN_OFF, commit(review=AGREES)),
+        ("reviewer-agrees", answer("Whole plan: XML", "cannot-tell")),
+    ],
+    "not-checked": [
+        ("no-record",),
+        ("earlier-tests-unknown", JudgedCommit(1, ""), commit()),
+        ("earlier-tests-unknown", commit("turned-off"), commit()),
+        ("no-test-command", JudgedCommit(1, "", has_test_command=False)),
+        ("had-no-test", commit(had_no_test=True, review=AGREES)),
+        ("only-in-workspace", replace(commit(), only_in_workspace=True)),
+        ("not-reviewed", commit(review=FAILED)),
+        ("review-outdated", commit(review=AGREES), commit()),
+        ("reviewer-cannot-tell", answer("XML", "cannot-tell")),
+    ],
+    "worth-a-look": [
+        ("earlier-tests-fail", commit("fail"), commit(review=AGREES)),
+        ("failures-ignored", commit(after=SuiteCounts(1, failed=1))),
+        ("fewer-tests", commit("pass", before=TWO, after=ONE), commit(before=ONE, after=ONE)),
+        ("fewer-tests", commit("pass", had_no_test=True)),
+        ("reviewer-objects", commit(review=OBJECTS), commit(review=FAILED)),
+        ("reviewer-objects", answer("XML", "not-met")),
+        ("broke-off", BROKEN_OFF, commit()),
+    ],
+}
+
+
+@pytest.mark.parametrize(
+    ("result", "cause", "pushes"),
+    [(result, cause, pushes) for result, stories in STORIES.items() for cause, *pushes in stories],
+)
+def test_work_and_its_repairs_get_one_verdict_with_a_reason(result, cause, pushes):
+    commits = []
+    for position, push in enumerate(pushes):
+        commits = add_commit(commits, replace(push, commit=str(position), is_repair=position > 0))
+    verdict = judge_issue(commits)
+    assert verdict.verdict == result
+    assert cause in [reason.cause for reason in verdict.reasons]
+
+
+def test_each_cause_has_its_own_sentence_in_each_language():
+    verdict = IssueVerdict(VerdictCause.BROKE_OFF.verdict, tuple(map(VerdictReason, VerdictCause)))
+    sentences = {
+        reason.words for language in Language for reason in word_verdict(verdict, language).reasons
+    }
+    assert len(sentences - {""}) == 2 * len(VerdictCause)
+
+
+def test_huge_proof_is_masked_and_cut_to_what_the_bot_accepts():
+    names = ("secret\udcff" + "界" * 2_000,) * 100
+    proof = commit("fail", failed_tests=names, changed_files=names).proof
+    encoded = encode_document(clean_proof(proof, lambda text: text.replace("secret", "***")))
+    assert len(encoded) < MAX_PROOF_BYTES
+    assert b"secret" not in encoded
