@@ -137,7 +137,8 @@ class _PlanReviewExecutor:
             dollars=self._agent.dollars_to_charge,
             review=review,
         )
-        return bool(await self._parts.bot.call_if_offered(REPORT_PLAN_REVIEW, report))
+        may_go_on = await self._parts.bot.call_if_offered(REPORT_PLAN_REVIEW, report)
+        return bool(may_go_on)
 
     async def _review(self) -> ModelReview:
         """Return the review with verified places, or why there is none."""

@@ -27,7 +27,6 @@ from bot.features.runs.plan_review.arguments import (
     ReportPlanReview,
     TakePlanReview,
 )
-from bot.features.runs.plan_review.service import PlanReviewService
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
 from bot.features.runs.service import drops, listing, merge_tests, pins, requesting, reviews
@@ -39,6 +38,7 @@ from bot.features.runs.service.interruptions import (
     find_stop_for_pending_merge,
 )
 from bot.features.runs.service.known_runners import TIME_TO_CONNECT
+from bot.features.runs.service.plan_reviews import PlanReviewService
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.runs.service.readings import ReadingService
 from bot.features.runs.service.reports import Report, ReportStore

@@ -7,7 +7,7 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import Outage
 from bot.features.runs.limits import build_budget
-from bot.features.runs.plan_review import completion, material, rules
+from bot.features.runs.plan_review import completion, rules
 from bot.features.runs.plan_review.arguments import (
     PlanReviewJob,
     PlanReviewOffer,
@@ -16,6 +16,7 @@ from bot.features.runs.plan_review.arguments import (
 )
 from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.readings.facts import LOG_INTERVAL
+from bot.features.runs.service import plan_review_material as material
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.starting import get_item_language
 from bot.features.runs.service.units import (
