@@ -57,7 +57,9 @@ async def test_reviewer_gets_all_pull_requests_and_its_findings_are_shown_with_v
         for name in ("api", "web"):
             assert (seen / name / "issue-1.txt").read_text() == f"shop/{name}#1\n"
             assert f"+shop/{name}#1" in (seen / f"ecos-input/{name}.diff").read_text()
-        review = json.loads(await run_command(machine, "plan", PLAN, "--json"))["plan_review"]
+        review = json.loads(await run_command(machine, "plan", PLAN, "--json"))["review"][
+            "plan_review"
+        ]
         assert [finding["place"] for finding in review["findings"]] == ["web/issue-1.txt:1", ""]
         assert "The page reads another table." in await run_command(machine, "plan", PLAN)
         assert "of which reviews: " in await run_command(machine, "run", "status")

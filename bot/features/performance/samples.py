@@ -225,7 +225,7 @@ class SampleCollector:
                 self._slot_tracker.set_attempt_scope(item, (plan, skills))
             case ReviewCharged(item, charge=charge) | PlanReviewCharged(item, charge=charge):
                 self._add_sample(item, charge.profile, "review-time", charge.time)
-                if charge.cost is not None:
+                if charge.cost:  # Without a limit in dollars, an unknown cost is reported as 0.
                     self._add_sample(item, charge.profile, "cost", charge.cost)
                     self._add_sample(item, charge.profile, "review-cost", charge.cost)
             case drafts.DraftAsked(draft_id, item, _, by):
