@@ -14,6 +14,8 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.model.commits import found, tip
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
+from bot.state.feature_tables.deliveries import map_weakening_commits
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.merges import MergeCause, MergeRequest, PinnedPull
 from bot.state.feature_tables.removed_work import list_removed_issues
@@ -32,7 +34,7 @@ INDEX = "add an index on names\nanalyze it\ncommit\n"
 class Morning(JointHarness):
     """A joint pull request with the commits of ``issue`` and then ``index``, which both change the file "db"."""
 
-    def __init__(self, index_text=TABLE + INDEX, **more):
+    def __init__(self, index_text=TABLE + INDEX, index_proof=None, **more):
         super().__init__(**{"policy": MERGE_ENABLED_POLICY, "store": build_store()} | more)
         job = self.job()
         self.body = f"Closes #{job.number}"
@@ -48,7 +50,7 @@ class Morning(JointHarness):
         self.index_message = f"Index\n\nEcos-Issue: {job.number}"
         self.index_commit = self.push({"db": index_text}, self.index_message)
         self.rewrite("anna", PULL, f"{self.body}\nCloses #{job.number}")
-        self.report(job)
+        self.report(job, proof=index_proof)
 
     @property
     def branch(self):
@@ -436,3 +438,22 @@ def test_merge_into_a_side_branch_closes_no_issue():
     morning.does(acts.MergePull, "anna", PULL)
     assert morning.list_removed() == []
     assert morning.is_open(morning.issue)
+
+
+@pytest.mark.long
+def test_weakened_tests_of_work_that_was_taken_out_do_not_count_against_the_new_work():
+    morning = Morning(index_proof=CommitProof(EarlierTestsCheck(EarlierTestsOutcome.FAIL)))
+    assert [*map_weakening_commits(morning.id(PULL), morning.state)] == [morning.index_commit]
+    morning.revert()
+    morning.settle()
+    assert not map_weakening_commits(morning.id(PULL), morning.state)
+
+    morning.says("anna", morning.index, "/ecos release")
+    while (job := morning.job()).turn:
+        morning.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=200)
+        morning.settle()
+    morning.push({"db": TABLE + "another index\n"}, morning.index_message)
+    morning.report(job)
+
+    assert morning.list_removed() == []
+    assert not map_weakening_commits(morning.id(PULL), morning.state)

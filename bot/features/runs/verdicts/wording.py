@@ -18,6 +18,7 @@ from bot.record.proof import (
     EarlierTestsOutcome,
     ModelReview,
     ReviewFinding,
+    SuiteCounts,
 )
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
@@ -77,7 +78,7 @@ def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iter
     if check is None:
         return
     if check.after:
-        yield Remark(str(say.counts(before=check.before, after=check.after)))
+        yield _word_counts(check.before, check.after, language)
     if check.outcome is EarlierTestsOutcome.PASS:
         yield Remark(str(say.earlier_tests_pass()), check.changed_files)
     if check.restored_commits:
@@ -134,11 +135,18 @@ def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterato
     if check.changed_files:
         yield Remark(str(say.changed_files()), check.changed_files)
     if check.before and check.after and check.before != check.after:
-        yield Remark(str(say.counts(before=check.before, after=check.after)))
+        yield _word_counts(check.before, check.after, language)
     if check.agent_reason:
         yield Remark(str(say.agent_reason()), quote=check.agent_reason)
     elif check.outcome is EarlierTestsOutcome.FAIL:
         yield Remark(str(say.no_agent_reason()))
+
+
+def _word_counts(before: SuiteCounts | None, after: SuiteCounts, language: Language) -> Remark:
+    say = TEXTS[language]
+    now = say.counts(passed=after.passed, skipped=after.skipped, failed=after.failed)
+    earlier = say.earlier_counts(passed=before.passed, skipped=before.skipped) if before else ""
+    return Remark(f"{now} {earlier}".strip())
 
 
 def _word_objections(review: ModelReview, language: Language) -> Iterator[Remark]:
