@@ -92,8 +92,8 @@ class MendingRound:
         except (launch.CannotStart, ContentRefused, Outage) as error:
             problem = str(error)
         finally:
-            if self._claim.was_given_back:  # The person's answer is for the author.
-                self._files.update_attempt(unpushed_turn=None)
+            if self._claim.was_given_back:
+                self._mark_work_unfinished()
         report = self._summary.read_report(self._job.turn)
         objection, summary = split_off_objection(report.summary)
         objection = sanitize_text(self._parts, self._job, workspace, objection)
@@ -181,6 +181,13 @@ class MendingRound:
             return "the mend undoes all of the work"
         return (
             "the mend changes a workflow" if any(map(is_workflow_file, changes.unpublished)) else ""
+        )
+
+    def _mark_work_unfinished(self) -> None:
+        """Let author and reviewer run again, since a person's answer may change what is right."""
+        reviews = self._files.read_saved_attempt().reviews
+        self._files.update_attempt(
+            unpushed_turn=None, reviews=reviews and replace(reviews, tree="")
         )
 
     def _save_answered(self, review: ModelReview) -> None:

@@ -274,3 +274,30 @@ async def test_review_of_a_repair_has_the_request_and_all_work_but_no_summary(tm
         assert all(words in prompt for words in ("> Give it legs.", "> +stub", "> +four"))
         assert "My first" not in prompt
         assert review.dollars == 0.25
+
+
+@pytest.mark.long
+async def test_answer_to_a_question_in_the_round_reaches_author_and_reviewer(work):
+    work.script([STUB, 'ecos ask "$ECOS_ITEM" "Is a stub enough?"', "true"], [FLAWED, SOUND])
+    attempt = await work.claim()
+    await attempt.claim.end(await attempt.run())
+    await work.lab.stage.rest()
+    work.lab.person.answers["Is a stub enough?"] = "A stub will do."
+    work.lab.person.look()
+    assert get_status(await work.publish()) == "met"
+    assert "A stub will do." in work.list_prompts("author")[2]
+    assert "A stub will do." in work.list_prompts("reviewer")[1]
+
+
+@pytest.mark.long
+async def test_branch_that_moves_during_each_review_is_published_without_an_old_verdict(work):
+    work.script([STUB], [SOUND])
+    await work.publish()
+    work.lab.person.reviews[ITEM] = "Give it legs."
+    work.lab.person.look()
+    clone = f"git clone -q -b ecos/1-add-a-table '{work.lab.build_person_url('api')}' person"
+    commit = "git -c user.name=Zoe -c user.email=zoe@example.org commit -qam More"
+    push = f"{clone}; cd person; echo more >> README.md; {commit}; git push -q"
+    work.script(["echo four > legs.txt"], [f"{SOUND}; {push}"])
+    assert (await work.publish()).failure == "limit"
+    assert work.count_runs() == (2, 4)
