@@ -16,7 +16,7 @@ from typing import Any, Literal
 
 import msgspec
 
-from bot.runner.reviewing.saved import SavedReviews, WorkBeforeMend
+from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.locks import FileLock
 from bot.system.private_files import make_private_folder, write_private_file

@@ -19,7 +19,7 @@ from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.prompt import format_block_quote
 from bot.runner.reviewing.prompt import list_complaints
-from bot.runner.reviewing.saved import WorkBeforeMend
+from bot.runner.saved_reviews import WorkBeforeMend
 from bot.runner.work_tests import WorkTester
 from bot.text.agent_reports import (
     CHANGED_TESTS_PREFIX,

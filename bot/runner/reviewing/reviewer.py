@@ -17,7 +17,7 @@ from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reviewing.booking import BookedReview, NotReviewed
 from bot.runner.reviewing.job import ReviewJob, hand_to_reviewer
 from bot.runner.reviewing.prompt import list_complaints
-from bot.runner.reviewing.saved import SavedReviews
+from bot.runner.saved_reviews import SavedReviews
 from bot.runner.work_tests import PassedWork
 
 MAX_REVIEWS = 3

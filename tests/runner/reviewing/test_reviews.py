@@ -10,7 +10,6 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
-from tests.choice import mark_long_except
 from tests.runner.joining_harness import get_pull, plan_together, plan_two_issues
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.reviewing.harness import (
@@ -89,7 +88,8 @@ FAILING_MENDS = {
 }
 
 
-@pytest.mark.parametrize("mend", mark_long_except(FAILING_MENDS, "breaks the tests"))
+@pytest.mark.long
+@pytest.mark.parametrize("mend", FAILING_MENDS)
 async def test_first_commit_is_published_with_its_review_if_the_mend_fails(work, mend):
     work.script([STUB, f"{MEND}; {FAILING_MENDS[mend]}"], [HONEST])
     assert get_status(await work.publish()) == "not-met"
