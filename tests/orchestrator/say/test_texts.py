@@ -75,6 +75,8 @@ STRINGS = {
     "AttemptCharged.profile": "that of a registered agent",
     "AttemptGivenBack.profile": "that of a registered agent",
     "ReadingBooked.profile": "that of a registered agent",
+    "ReviewBooked.profile": "that of a registered agent",
+    "ReviewCharged.profile": "that of a registered agent",
     "DraftAsked.agent": "the name of a profile, which the operator chose",
     "BaseTried.profile": "that of a registered agent",
     "BaseTried.runner": "eight hex digits that a runner drew",
