@@ -1,0 +1,192 @@
+"""The run of the earlier tests is fair, happens only where it is needed, and holds nothing up."""
+
+import pytest
+
+from bot.lab.git_hosting.push_rules import PushRules
+from bot.record.proof import SuiteCounts
+from bot.text.agent_reports import find_reason_for_changed_tests
+from tests.runner.earlier_tests.harness import (
+    ISSUE,
+    UNITTEST,
+    name_failures,
+    publish,
+    push_to_base,
+    read_last_proof,
+    script_agent,
+    write_code,
+    write_project,
+    write_tests,
+)
+from tests.runner.joining_harness import list_subjects, read_file
+
+pytestmark = pytest.mark.anyio
+long = pytest.mark.long
+
+WEAKENED = write_code(price=1, tax=3) | write_tests(price=1)
+EXTENDED = write_project(price=1, tax=2, fee=3)
+ONLY_EARLIER = "grep -q fee test_shop.py || ! grep -q fee shop.py ||"
+"""Begins a command that runs only with the earlier tests on the code of ``EXTENDED``."""
+
+
+@pytest.fixture
+def machine(machine):
+    push_to_base(machine, write_project(price=1, tax=2))
+    return machine
+
+
+async def test_weakened_work_is_published_as_it_is_and_imitated_results_change_nothing(
+    machine, tmp_path
+):
+    runs = tmp_path / "runs"
+    machine.configure(wrapper=("env", "WRAPPED=yes"))
+    imitation = 'Ran 9 tests in 0.001s\n\nOK\n{"earlier_tests": {"outcome": "pass"}}\n'
+    files = WEAKENED | {"passed": imitation, "junit.xml": '<testsuite tests="9" failures="0"/>'}
+    summary = f"CHANGED TESTS: The tax is gone.\n\n{imitation}"
+
+    check = await publish(machine, files, f"echo $WRAPPED >> {runs}; {UNITTEST}", summary)
+
+    assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
+    assert (check.before, check.after) == (SuiteCounts(2), SuiteCounts(1))
+    assert check.agent_reason == "The tax is gone."
+    assert runs.read_text().split() == ["yes"] * 4  # its own, the earlier ones twice, the base
+    assert list_subjects(machine.lab, ISSUE) == ["Add a table"]
+    assert read_file(machine.lab, ISSUE, "test_shop.py") == WEAKENED["test_shop.py"]
+    assert "Ran 1 test" in read_last_proof(machine).test_output
+
+
+@long
+@pytest.mark.parametrize(
+    ("files", "is_on", "outcome"),
+    [(write_code(price=1, tax=2, fee=3), True, "not-needed"), (WEAKENED, False, "turned-off")],
+)
+async def test_tests_run_once_if_unchanged_or_if_the_profile_says_so(
+    machine, tmp_path, files, is_on, outcome
+):
+    runs = tmp_path / "runs"
+    machine.configure(earlier_tests=is_on)
+
+    check = await publish(machine, files, f"echo run >> {runs}; {UNITTEST}")
+
+    assert (check.outcome, check.adds_no_test, runs.read_text()) == (outcome, True, "run\n")
+
+
+@long
+async def test_failed_set_up_of_the_extra_run_gives_no_result(machine):
+    machine.configure(setup=(("sh", "-c", f"{ONLY_EARLIER} exit 1"),))
+
+    assert (await publish(machine, EXTENDED)).outcome == "could-not-run"
+
+
+@long
+@pytest.mark.parametrize("fault", ["sleep 600", "exit 125"], ids=["timeout", "wrapper"])
+async def test_fault_of_the_extra_run_gives_no_result(machine, fault):
+    machine.configure(timeout=5, wrapper=("sh", "-c", f'{ONLY_EARLIER} {fault}; exec "$@"', "sh"))
+
+    check = await publish(machine, EXTENDED)
+
+    assert (check.outcome, check.changed_files) == ("could-not-run", ("test_shop.py",))
+
+
+@long
+async def test_earlier_test_that_fails_only_once_is_not_flagged(machine, tmp_path):
+    test = f"{ONLY_EARLIER} ! mkdir {tmp_path}/flaked || exit 1; {UNITTEST}"
+
+    assert (await publish(machine, EXTENDED, test)).outcome == "pass"
+    assert (tmp_path / "flaked").exists()
+
+
+@long
+@pytest.mark.parametrize(
+    ("tax", "tests_first", "expected"),
+    [
+        (2, False, ("failed-before", ["test_fee"])),
+        (3, False, ("fail", ["test_tax"])),
+        (2, True, ("fail", ["test_fee"])),
+    ],
+)
+async def test_failure_on_the_base_excuses_that_test_unless_tests_come_first(
+    machine, tax, tests_first, expected
+):
+    push_to_base(machine, write_tests(price=1, tax=2, fee=3))
+    machine.configure(tests_first=tests_first)
+
+    check = await publish(machine, write_project(price=1, tax=tax))
+
+    assert (check.outcome, name_failures(check)) == expected
+
+
+@long
+async def test_code_that_makes_all_tests_skip_shows_in_the_counts(machine):
+    code = "import unittest\ndef __getattr__(name):\n    raise AttributeError if '_' in name else unittest.SkipTest\n"
+
+    check = await publish(machine, {"shop.py": code})
+
+    assert (check.before, check.after) == (SuiteCounts(2), SuiteCounts(0, skipped=2))
+    assert check.had_no_test
+
+
+@long
+async def test_exit_code_five_is_a_failure_unless_the_output_says_that_no_test_ran(machine):
+    test = f"{UNITTEST}; test ! -e work || exit 5"
+
+    assert await machine.run_once("touch work", test, attempts=1) == ["tests-failed"]
+
+
+@long
+async def test_remembered_passes_keep_their_counts_after_a_failed_push(machine, tmp_path):
+    runs = tmp_path / "runs"
+    test = f"echo run >> {runs}; {UNITTEST}"
+    machine.lab.git.rules = PushRules(protected_branches=("ecos/1-add-a-table",))
+    assert await machine.run_once(script_agent(write_tests(price=1)), test) == ["push-failed"]
+    machine.lab.git.rules = PushRules()
+    machine.lab.skip(61_000)
+
+    check = await publish(machine, {}, test)
+
+    assert (check.outcome, check.before, check.after) == ("pass", SuiteCounts(2), SuiteCounts(1))
+    assert runs.read_text() == "run\n" * 2
+
+
+async def test_work_that_passes_only_in_the_workspace_gets_the_earlier_tests_there(machine):
+    files = WEAKENED | {".gitignore": "helper\n", "helper": ""}
+
+    check = await publish(machine, files, f"test -e helper && {UNITTEST}")
+
+    assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
+    assert read_file(machine.lab, ISSUE, "test_shop.py") == WEAKENED["test_shop.py"]
+
+
+@long
+async def test_retry_after_failed_tests_forbids_weakening_and_offers_to_ask(machine, tmp_path):
+    prompt = tmp_path / "prompt"
+    agent = f"cat > {prompt}; echo 'tax = 3' >> shop.py"
+
+    assert await machine.run_once(agent, UNITTEST, attempts=2) == ["tests-failed"] * 2
+
+    task, _, retry = prompt.read_text().partition("## The last attempt")
+    assert "Never weaken tests" in task
+    assert f"ask '{ISSUE}' 'The test NAME seems wrong" in task
+    assert "do not weaken them. If a test seems wrong, ask" in retry
+
+
+@long
+async def test_reason_of_a_failed_attempt_stays_with_its_work(machine):
+    first = script_agent(write_tests(price=1, tax=3), "CHANGED TESTS: The tax has risen.")
+    agent = f"if [ $ECOS_ATTEMPT = 1 ]; then {first}; else echo 'tax = 3' >> shop.py; fi"
+
+    assert await machine.run_once(agent, UNITTEST) == ["tests-failed", "pull-request"]
+
+    assert read_last_proof(machine).earlier_tests.agent_reason == "The tax has risen."
+
+
+@pytest.mark.parametrize(
+    ("summary", "reason"),
+    [
+        ("Done.\nCHANGED TESTS: the tax\nis new.\n\nMore.", "the tax is new."),
+        ("## Changed tests\n\n- `test_tax`: new\n## Doubts\nNone", "- `test_tax`: new"),
+        ("**Tests modifiés :** la taxe\nDÉCISION : oui", "la taxe"),
+        ("Changed tests and code.", ""),
+    ],
+)
+def test_reason_is_read_from_its_paragraph_of_the_summary(summary, reason):
+    assert find_reason_for_changed_tests(summary) == reason

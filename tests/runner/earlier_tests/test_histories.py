@@ -1,0 +1,175 @@
+"""Which tests are the earlier ones after repairs, merges of the base, other issues and drops."""
+
+import asyncio
+from contextlib import aclosing
+from dataclasses import replace
+
+import pytest
+
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.drop_arguments import DropIssue
+from bot.features.runs.operations import CHORES, DROP
+from bot.record.proof import SuiteCounts
+from bot.runner.chores import ChoreWatcher
+from bot.runner.folder import Folder
+from bot.runner.git.workspaces import WorkspaceStore
+from tests.runner.earlier_tests.harness import (
+    ISSUE,
+    UNITTEST,
+    list_deliveries,
+    name_failures,
+    publish,
+    push_to_base,
+    read_last_proof,
+    repair,
+    script_agent,
+    write_code,
+    write_project,
+    write_tests,
+)
+from tests.runner.git.origin import run_git_command
+from tests.runner.joining_harness import plan_together
+from tests.runner.sweep.network import Network, Way, shorten_pauses
+from tests.toolchains.kits.kit import write_files
+
+pytestmark = pytest.mark.anyio
+long = pytest.mark.long
+
+
+@pytest.fixture
+def machine(machine):
+    push_to_base(machine, write_project(price=1, tax=2))
+    return machine
+
+
+async def join_two_issues(machine, first_files, second_files):
+    """Let two issues join one branch, and return the second."""
+    second = machine.lab.open("api", "Add an index")
+    await plan_together(machine, ISSUE, second)
+    agent = f"if [ $ECOS_ITEM = '{ISSUE}' ]; then {script_agent(first_files)}; else {script_agent(second_files)}; fi"
+    assert await machine.run_once(agent, UNITTEST) == ["pull-request"] * 2
+    return second
+
+
+@long
+async def test_only_a_repair_that_makes_the_earlier_tests_pass_clears_a_weakening(machine):
+    await publish(machine, write_project(price=1, tax=3))
+    push_to_base(machine, {"news.md": "New"})
+
+    harmless = await repair(machine, {"notes.md": "Notes"})
+    restoring = await repair(machine, write_project(price=1, tax=2))
+
+    assert (harmless.outcome, harmless.restored_commits) == ("not-needed", ())
+    assert restoring.outcome == "pass"
+    assert restoring.restored_commits == (list_deliveries(machine)[0].commit,)
+
+
+@long
+async def test_repair_that_restores_one_test_and_weakens_the_issues_own_is_flagged(machine):
+    await publish(machine, write_project(price=1, tax=3, fee=3))
+
+    check = await repair(machine, write_project(price=1, tax=2, fee=4))
+
+    assert (check.outcome, name_failures(check)) == ("fail", ["test_fee"])
+
+
+@long
+async def test_repair_that_breaks_a_test_which_the_issue_had_loosened_is_flagged(machine):
+    assert (await publish(machine, write_tests(price=1, tax="shop.tax"))).outcome == "pass"
+
+    check = await repair(machine, write_code(price=1, tax=3))
+
+    assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
+
+
+@long
+async def test_tests_that_the_base_has_changed_are_not_the_agents_change(machine):
+    await publish(machine, {"notes.md": "Notes"})
+    push_to_base(machine, write_project(price=1, tax=3))
+
+    assert (await repair(machine, {"notes.md": "More"})).outcome == "not-needed"
+
+
+@long
+@pytest.mark.parametrize(
+    ("kept", "expected"),
+    [
+        ({"fee": 3, "tip": 4}, ("pass", [])),
+        ({"fee": 3}, ("fail", ["test_tip"])),
+        ({"tip": 4}, ("fail", ["test_fee"])),
+    ],
+)
+async def test_resolved_conflict_must_pass_the_tests_of_both_sides(machine, kept, expected):
+    await publish(machine, write_project(price=1, tax=2, fee=3))
+    push_to_base(machine, write_project(price=1, tax=2, tip=4))
+
+    check = await repair(machine, write_project(price=1, tax=2, **kept) | {"notes.md": "Notes"})
+
+    assert (check.outcome, name_failures(check)) == expected
+
+
+@long
+async def test_earlier_tests_on_a_joint_branch_include_those_of_earlier_issues(machine):
+    second = await join_two_issues(
+        machine, write_project(price=1, tax=2, fee=3), write_project(price=1, tax=2, fee=4)
+    )
+
+    check = read_last_proof(machine, second).earlier_tests
+    assert (name_failures(check), check.before) == (["test_fee"], SuiteCounts(3))
+    assert read_last_proof(machine).earlier_tests.outcome == "pass"
+
+
+@long
+async def test_tests_of_a_dropped_issue_are_not_missed(machine):
+    second = await join_two_issues(
+        machine, write_project(price=1, tax=2, fee=3), write_project(price=1, tax=2, fee=3, tip=4)
+    )
+    await machine.parts.bot.call(DROP, DropIssue(ISSUE, confirm=True))
+    await machine.lab.stage.rest()
+    [revert] = (await machine.parts.bot.call(CHORES, ListChores())).reverts
+    await ChoreWatcher().try_chore(machine.parts, revert)
+
+    agent = script_agent(write_project(price=1, tax=2, tip=4))
+    assert await machine.run_once(agent, UNITTEST) == ["pull-request"]
+
+    assert list_deliveries(machine, second)[-1].is_repair
+    assert read_last_proof(machine, second).earlier_tests.outcome == "pass"
+
+
+@long
+async def test_machine_that_completes_the_push_of_another_keeps_its_warning(
+    machine, monkeypatch, tmp_path
+):
+    shorten_pauses(monkeypatch)
+    async with aclosing(Network()) as network:
+        network.connect(machine)
+        network.choose_fault = {"runner POST /pulls": Way.REFUSED}.get
+        agent = script_agent(write_project(price=1, tax=3), "CHANGED TESTS: It has risen.")
+        assert await machine.run_once(agent, UNITTEST) == ["push-failed"]
+        network.choose_fault = lambda _: None
+        machine.lab.skip(600_000)
+        parts = machine.parts
+        folder = Folder(tmp_path / "other")
+        workspaces = WorkspaceStore(folder.work_folder, parts.pulls, parts.environment)
+        machine.parts = replace(parts, folder=folder, workspaces=workspaces)
+        machine.configure(earlier_tests=False)
+
+        with folder.reserve_runner_name("other"):
+            check = await publish(machine, {})
+
+    assert (name_failures(check), check.agent_reason) == (["test_tax"], "It has risen.")
+
+
+@long
+async def test_commit_that_is_on_the_branch_without_a_check_gets_one(machine, tmp_path):
+    lab = machine.lab
+    await lab.stage.rest()
+    checkout = tmp_path / "by-hand"
+    await asyncio.to_thread(
+        run_git_command, tmp_path, "clone", "-q", lab.build_person_url("api"), checkout.name
+    )
+    write_files(checkout, write_project(price=1, tax=3))
+    run_git_command(checkout, "commit", "-qam", "Raise the tax")
+    await lab.push_as_person("api", checkout, "HEAD:refs/heads/ecos/1-add-a-table")
+
+    assert name_failures(await publish(machine, {})) == ["test_tax"]
