@@ -20,6 +20,7 @@ from benchmarks import (
     core,
     crews,
     dashboard,
+    earlier_tests,
     fold,
     footprint,
     forecast,
@@ -82,6 +83,8 @@ def main() -> int:
         return forecast.main(sys.argv[2:])
     if sys.argv[1:2] == ["short-plans"]:
         return short_plans.main(sys.argv[2:])
+    if sys.argv[1:2] == ["earlier-tests"]:
+        return earlier_tests.main(sys.argv[2:])
     said = _arguments()
     size = TINY if said.tiny else SIZES.get(said.name, FULL)
     if said.repetitions:
@@ -106,7 +109,11 @@ def main() -> int:
 
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m benchmarks", description=__doc__)
-    parser.add_argument("name", choices=BENCHMARKS, help="or: forecast GIT_DIR..., short-plans")
+    parser.add_argument(
+        "name",
+        choices=BENCHMARKS,
+        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., short-plans",
+    )
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")
     parser.add_argument("--folder", type=Path, help="where ledgers are written; a real disk")

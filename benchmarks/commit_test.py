@@ -54,7 +54,8 @@ def run(size: Size) -> dict[str, Any]:
 async def _measure_in_turn(folder: Path, origin: Path, repetitions: int) -> Rows:
     branch = run_git(origin, "symbolic-ref", "--short", "HEAD")
     remote = RemoteRepository(id=REPO, clone_url=origin.as_uri(), default_branch=branch)
-    tester = _build_tester(Folder(folder / "runner").create(), remote)
+    profile = AgentLaunchProfile("bench", setup=(SET_UP,), test=(TEST,))
+    tester = build_tester(Folder(folder / "runner").create(), remote, profile)
     commit = await tester.parts.workspaces.get_clone(remote).fetch_tip(remote, branch)
     target = CheckoutTarget("test", "work", commit, BaseCommit(REPOSITORY, remote, branch, commit))
     _test_by_hand(origin, folder / "warm-up")
@@ -65,10 +66,12 @@ async def _measure_in_turn(folder: Path, origin: Path, repetitions: int) -> Rows
     return rows
 
 
-def _build_tester(folder: Folder, remote: RemoteRepository) -> CommitTester:
+def build_tester(
+    folder: Folder, remote: RemoteRepository, profile: AgentLaunchProfile
+) -> CommitTester:
     pulls = cast("PullRequestClient", LocalPulls(remote))
     parts = RunnerParts(
-        profile=AgentLaunchProfile("bench", setup=(SET_UP,), test=(TEST,)),
+        profile=profile,
         # The runner asks the bot only about git dependencies on the repository's own host.
         bot=cast("BotConnection", None),
         folder=folder,
