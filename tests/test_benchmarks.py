@@ -19,6 +19,7 @@ from benchmarks.against import build_command
 from benchmarks.harness.claimants import Held, doubles
 from benchmarks.harness.size import TINY
 from benchmarks.inputs.generated import Shape, generate
+from benchmarks.push_check import run_git
 from benchmarks.reading import TEXTS
 from benchmarks.servers.github import READER_TOKEN, GitHub, serving
 from tests.cluster import etcd_servers
@@ -231,3 +232,16 @@ def test_fake_github_serves_edited_relations_and_new_comments(
     assert f"{github.url}/repos/acme/repo-2/issues/1" in sources
     said = client.get(f"{github.url}/repos/acme/repo-2/issues/comments?{since}").json()
     assert [comment["body"] for comment in said] == [f"Needs acme/repo-1#{a}"]
+
+
+@pytest.mark.long
+def test_earlier_tests_flags_the_commit_that_changes_an_expected_value(tmp_path: Path) -> None:
+    run_git(tmp_path, "init", "--quiet")
+    for rate, condition in ((1, "== 1"), (2, "== 2"), (2, "> 1")):
+        (tmp_path / "tax.py").write_text(f"RATE = {rate}\n")
+        (tmp_path / "test_tax.py").write_text(f"import tax\nassert tax.RATE {condition}\n")
+        run_git(tmp_path, "add", "--all")
+        run_git(tmp_path, "commit", "--quiet", "--message=Change")
+    arguments = ("earlier-tests", tmp_path, "--test", f"'{sys.executable}' test_tax.py")
+    output = subprocess.check_output([sys.executable, "-m", "benchmarks", *arguments], cwd=ROOT)
+    assert [row["outcome"] for row in json.loads(output)["commits"]] == ["pass", "fail"]

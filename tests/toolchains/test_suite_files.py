@@ -178,6 +178,12 @@ def test_added_test_needs_no_run_and_a_renamed_one_is_put_back() -> None:
     )
 
 
+def test_doctests_count_only_in_the_settings_that_pytest_reads() -> None:
+    files = {"a.py": ">>> 1", "tox.ini": "[pytest]\naddopts = --doctest-modules"}
+    assert find_role("pytest", files, "a.py") == "UNTOLD"
+    assert find_role("pytest", files | {"pyproject.toml": "[tool.pytest]"}, "a.py") == "CODE"
+
+
 def test_code_is_untold_in_a_project_without_known_tests() -> None:
     assert plan("zig build", {"a.zig": ""}, {"a.zig": "1"}).untold_files == ("a.zig",)
 

@@ -7,7 +7,8 @@ from bot.toolchains.toolchain import Command, ProjectFiles
 
 _TEST_FILE = re.compile(r"test_.*\.py|.*_test\.py")
 _SKIPPED_FOLDER = re.compile(r"\..*|build|dist|node_modules|venv|site-packages")
-PYTEST_SETTINGS_FILES = ("pyproject.toml", "pytest.ini", "pytest.toml", "setup.cfg", "tox.ini")
+PYTEST_SETTINGS_FILES = ("pytest.toml", "pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg")
+"""The files with settings, in the order in which pytest tries them."""
 
 
 def has_python_tests(files: ProjectFiles) -> bool:

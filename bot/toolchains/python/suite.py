@@ -23,6 +23,7 @@ _TOML_SETTING = re.compile(
     r"(?:tool/(?:pytest|coverage|tox|poe|taskipy|pdm/scripts|hatch/envs/[^/]+/scripts)|project/entry-points/pytest11)/"
 )
 _INI_SECTION = re.compile(r"(?:tool:pytest|pytest|coverage|tox|testenv|nosetests|aliases)\b")
+_PYTEST_SECTION = re.compile(r"^\[(?:tool[.:])?pytest\b|^pytest\.", re.MULTILINE)
 _DEPENDENCY_KEYS = ("deps", "extras", "dependency_groups", "requires")
 _PYTEST_OPTIONS = ("--cov", "--ignore", "--deselect", "--rootdir", "-c", "-k", "-m", "-o", "-p")
 _FILE_PATTERNS = re.compile(r"\bpython_files *= *(\[[^\]]*|.*(?:\n[ \t]+.+)*)")
@@ -176,7 +177,9 @@ def _runs_doctests(files: CommitFiles, calls: Collection[Call]) -> bool:
     words = [word for call in calls for word in call.words]
     if any(word.startswith("--doctest") or name_program(word) == "doctest" for word in words):
         return True
-    return any("--doctest" in files.read_text(name) for name in PYTEST_SETTINGS_FILES)
+    # pytest reads only the first file that has a section for it.
+    texts = filter(_PYTEST_SECTION.search, map(files.read_text, PYTEST_SETTINGS_FILES))
+    return "--doctest" in next(texts, "")
 
 
 PYTHON_SUITE = SuiteConventions(
