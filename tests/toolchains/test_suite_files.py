@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
-from bot.toolchains.suites.earlier import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.suites.settings import format_toml, parse_ini
 
 TEST = "def test_total():\n    assert total()\n"

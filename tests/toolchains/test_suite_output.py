@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.toolchains.run_reports import add_reports, read_test_output
 from bot.toolchains.suites.conventions import RunCounts, RunReport
-from bot.toolchains.suites.output import add_reports, read_test_output
 
 FAILING = {
     "pytest": ("test_a.py::Cart::test_total",),

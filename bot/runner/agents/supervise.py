@@ -32,8 +32,8 @@ from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import shell_join
+from bot.toolchains.run_reports import add_reports, read_test_output
 from bot.toolchains.suites.conventions import RunReport
-from bot.toolchains.suites.output import add_reports, read_test_output
 from bot.toolchains.toolchain import Command
 
 if TYPE_CHECKING:

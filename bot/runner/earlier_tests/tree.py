@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 from bot.runner.git.diff import read_blob_contents, read_blob_sizes, read_diff
 from bot.runner.git.program import Git, split_nul_separated
+from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.suites.change import Change, CommitFiles
-from bot.toolchains.suites.earlier import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.toolchain import Command
 
 MAX_READ_BYTES = 2_000_000

@@ -5,10 +5,10 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from bot.toolchains.earlier_suite.layout import SOURCE_SUFFIXES, Layout
+from bot.toolchains.earlier_suite.trace import trace_commands
 from bot.toolchains.suites.calls import Call, ManifestScript, Step, UsedFiles
 from bot.toolchains.suites.change import Change, FileRole
-from bot.toolchains.suites.layout import SOURCE_SUFFIXES, Layout
-from bot.toolchains.suites.trace import trace_commands
 from bot.toolchains.table import SUITES
 
 _SUITE_ROLES = (FileRole.TEST, FileRole.CONFIGURATION, FileRole.COMMAND)

@@ -1,0 +1,1 @@
+"""Tells tests from code with all rows of the table. ``plan.py`` says how to put the earlier tests on new code."""
