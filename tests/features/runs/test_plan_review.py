@@ -4,6 +4,7 @@ from itertools import count
 
 import pytest
 
+from bot.cli.plans.review import show_review
 from bot.features.runs import arguments as runs
 from bot.features.runs.plan_review.arguments import ReportPlanReview, TakePlanReview
 from bot.features.runs.plan_review.report import describe_plan_review
@@ -12,6 +13,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import ModelReview, ReviewFinding
 from bot.vocabulary import Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
+from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import MINUTE
 from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
@@ -98,6 +100,21 @@ def test_each_push_outdates_the_review_but_there_are_at_most_three():
         assert harness.describe().words.startswith("Outdated")
 
     assert harness.take() is None
+
+
+@pytest.mark.long
+def test_review_of_the_plan_is_quoted_on_the_page_and_in_the_terminal(capsys):
+    harness = PlanHarness()
+    harness.do_issue()
+    harness.take()
+    harness.report()
+    path = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
+
+    show_review(Visitor(harness, "anna").json(path))
+
+    assert f"  > {FINDING.text}\n  The review took 120 s and cost $0.25." in capsys.readouterr().out
+    assert FINDING.text in Visitor(harness, "tom").html(path)
+    assert Visitor(harness, "tom").json(path)["plan_review"]["dollars"] is None
 
 
 def test_run_that_was_done_without_a_reviewer_gets_no_review():
