@@ -12,6 +12,7 @@ from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
+from bot.record.proof import ModelReview, ReviewFinding
 from bot.runner.delivery import (
     WorkEvidence,
     build_commit_message,
@@ -49,7 +50,9 @@ class Scene:
             folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"]
         )
         ref = IssueRef(RepoName("acme", "api"), 1)
-        self.workspace: Any = SimpleNamespace(ref=ref, branch="ecos/1", path=launch.workspace)
+        self.workspace: Any = SimpleNamespace(
+            published_commit="a" * 40, ref=ref, branch="ecos/1", path=launch.workspace
+        )
         self.parts = RunnerParts(
             profile=launch.profile,
             bot=cast("Any", None),
@@ -92,7 +95,11 @@ async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(
     scene.write_summary(job, f"{scene.workspace.path}/a.py and {tmp_path / 'home'}/b had {KEY}")
 
     await scene.deliver(
-        job, f"## Criteria\n- Drop {KEY}", ignored=(f"lib/{KEY}.py",), template=f"Risks {KEY}"
+        job,
+        f"## Criteria\n- Drop {KEY}",
+        ignored=(f"lib/{KEY}.py",),
+        template=f"Risks {KEY}",
+        review=ModelReview("judge", findings=(ReviewFinding(KEY),)),
     )
 
     body = scene.pulls[0]["body"]
