@@ -43,7 +43,7 @@ class EarlierTestsChecker:
             check = EarlierTestsCheck(EarlierTestsOutcome.TURNED_OFF)
         else:
             earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
-            check = await self._try_tests(earlier_commit)
+            check = await self._try_tests(before, earlier_commit)
         changed_files = suite.changed_files
         if suite.untold_files and has_passed(check):
             check = replace(check, outcome=EarlierTestsOutcome.CANNOT_TELL)
@@ -56,7 +56,7 @@ class EarlierTestsChecker:
             adds_no_test=suite.changes_code and not suite.adds_test,
         )
 
-    async def _try_tests(self, earlier_commit: str) -> EarlierTestsCheck:
+    async def _try_tests(self, before: str, earlier_commit: str) -> EarlierTestsCheck:
         """Run the tests of ``earlier_commit``. Only a failure that is new and that happens twice counts."""
         first = _describe_run(await self.run_suite(earlier_commit))
         if first.outcome is not EarlierTestsOutcome.FAIL:
@@ -69,11 +69,15 @@ class EarlierTestsChecker:
             failed_tests = tuple(name for name in failed_tests if name in second.failed_tests)
             if not failed_tests:
                 return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
-        # The parent would excuse too much: a repair often begins with tests that the issue's own code fails.
+        # The parent alone would excuse too much: a repair often begins with tests that the issue's own code fails.
         on_base = _describe_run(await self.run_base() if self.run_base else None)
+        is_base_red = on_base.outcome is EarlierTestsOutcome.FAIL
+        # Earlier commits of the branch may have mended the base.
+        if not is_base_red or has_passed(_describe_run(await self.run_suite(before))):
+            return EarlierTestsCheck(EarlierTestsOutcome.FAIL, failed_tests)
         new_failures = tuple(name for name in failed_tests if name not in on_base.failed_tests)
         is_failure_new = bool(new_failures and on_base.failed_tests)
-        if on_base.outcome is EarlierTestsOutcome.FAIL and not is_failure_new:
+        if not is_failure_new:
             return EarlierTestsCheck(EarlierTestsOutcome.FAILED_BEFORE, failed_tests)
         return EarlierTestsCheck(EarlierTestsOutcome.FAIL, new_failures)
 

@@ -173,3 +173,13 @@ async def test_commit_that_is_on_the_branch_without_a_check_gets_one(machine, tm
     await lab.push_as_person("api", checkout, "HEAD:refs/heads/ecos/1-add-a-table")
 
     assert name_failures(await publish(machine, {})) == ["test_tax"]
+
+
+@long
+async def test_failing_base_does_not_excuse_a_test_that_the_branch_had_mended(machine):
+    push_to_base(machine, write_code(price=1, tax=0))
+    await publish(machine, write_code(price=1, tax=2))
+
+    check = await repair(machine, write_project(price=1, tax=3))
+
+    assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
