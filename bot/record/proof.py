@@ -136,6 +136,8 @@ class CommitProof:
     """``None`` if the profile names no reviewer."""
     broke_off: bool = False
     """Whether the last agent that changed anything did not finish."""
+    merged_onto: str = ""
+    """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
 
     @property
     def fails_earlier_tests(self) -> bool:

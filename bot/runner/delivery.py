@@ -56,6 +56,8 @@ class WorkEvidence:
     test_output: str = ""
     """The end of what the commit's own tests wrote."""
     review: ModelReview | None = None
+    merged_onto: str = ""
+    """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
 
 
 def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
@@ -187,6 +189,7 @@ def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitP
         earlier_tests=known.earlier_tests or evidence.earlier_tests,
         test_output=evidence.test_output,
         review=evidence.review or known.review,
+        merged_onto=evidence.merged_onto or known.merged_onto,
         broke_off=evidence.broke_off,
     )
 

@@ -100,10 +100,12 @@ def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVer
     """Return the verdicts that the push changes, by the numbers of their issues."""
     commits = _list_commits(job, report)
     verdicts = {row.issue: _judge_commits(job, row.issue, commits) for row in commits}
+    # Nobody renews the description after a person's push.
+    stale = {row.issue for row in commits if row.precedes_foreign_commit}
     return {
         issue: verdict
         for issue, verdict in verdicts.items()
-        if verdict != _judge_commits(job, issue, job.judged_commits)
+        if issue in stale or verdict != _judge_commits(job, issue, job.judged_commits)
         # An older bot tells nothing of earlier commits, whose doubts must not be overwritten.
         if job.takes_proof or verdict.result is Verdict.WORTH_A_LOOK
     }

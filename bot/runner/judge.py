@@ -172,8 +172,11 @@ class WorkJudge:
                 await self._branch_lock.release()
                 await self._round.run(workspace, surroundings, context, review)
                 return None
+            is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
             evidence = replace(
-                await self._gather_evidence(workspace, ignored, passed), review=review
+                await self._gather_evidence(workspace, ignored, passed),
+                review=review,
+                merged_onto=workspace.head_commit if is_clean_merge else "",
             )
             await self._confirm_push(
                 workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle
@@ -259,11 +262,17 @@ class WorkJudge:
     ) -> AttemptResult | None:
         """Push the changes, and open or update the pull request.
 
-        Return None if the branch has changed on GitHub, since the test results are stale then.
+        Return None if the branch has changed on GitHub or a refused mend was taken back: tests are due again.
         """
         self._claim.is_publishing = True  # From here on, stop() lets the push finish.
         checked_at = time.time()
-        if not await workspace.publish(changes, commit):
+        try:
+            is_pushed = await workspace.publish(changes, commit)
+        except ContentRefused as refusal:
+            if not await self._round.take_back_refused(workspace, str(refusal)):
+                raise
+            is_pushed = False
+        if not is_pushed:
             self._claim.is_publishing = False
             return None
         if time.time() - checked_at > LONG_PUSH_SECONDS:

@@ -20,7 +20,7 @@ class SavedReviews:
     is_objection_unread: bool = False
     seconds: float = 0
     dollars: float | None = 0
-    """The cost of all reviews, or None if that of one is unknown."""
+    """The reported cost of all reviews, or None if the bot has assumed that of one."""
 
 
 @dataclass(slots=True)

@@ -22,13 +22,15 @@ from bot.record.proof import (
     EarlierTestsCheck,
     EarlierTestsOutcome,
     ModelReview,
+    ReviewFailure,
     ReviewFinding,
 )
 from bot.runner.description import Report, add_issue_section, render_section_marker, update_verdicts
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
-from tests.features.runs.joint_harness import API, JointHarness
+from tests.features.runs.joint_harness import API
+from tests.features.runs.plan_review_harness import PlanHarness
 from tests.features.runs.run_harness import PROFILE, WAZAA
 
 SOUND = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
@@ -38,7 +40,7 @@ WEAKENED = CommitProof(
 )
 
 
-class Night(JointHarness):
+class Night(PlanHarness):
     """A joint run. ``description`` is what a runner would write from the jobs that it gets."""
 
     def __init__(self):
@@ -220,3 +222,33 @@ def test_texts_that_imitate_a_verdict_a_marker_or_a_command_stay_text(capsys):
 
 def test_work_without_a_proof_has_no_field_that_an_older_bot_refuses():
     assert "proof" not in to_plain(runs.PushedWork(branch="ecos/work", commit="a" * 40))
+
+
+def test_commit_of_a_person_stays_unchecked_below_a_repair():
+    night = Night()
+    night.push(SOUND)
+    night.does(acts.Push, "anna", night.pull, {"test_shop.py": "pass"})
+
+    night.repair(SOUND)
+
+    assert night.list_verdicts() == ["not checked"]
+
+
+def test_plan_is_reviewed_although_the_reviews_of_its_issues_were_refused():
+    night = Night()
+    night.push(replace(SOUND, review=ModelReview(PROFILE, ReviewFailure.LIMIT)))
+    assert night.take()
+
+
+def test_clean_merges_of_the_base_outdate_no_review():
+    night = Night()
+    head = night.push(replace(SOUND, review=ModelReview(PROFILE)))
+    night.take()
+    night.report()
+
+    for _ in range(2):
+        head = night.repair(replace(SOUND, merged_onto=head))
+
+    assert night.list_verdicts() == ["nothing found"]
+    assert not night.describe().is_outdated
+    assert night.take() is None

@@ -4,9 +4,11 @@ import json
 
 import pytest
 
-from bot.lab.runs.lab import TOKEN, shop
+from bot.lab.runs.lab import TOKEN, USER, shop
+from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
+from bot.vocabulary import RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
@@ -30,7 +32,7 @@ async def run_plan(machine, seen_folder, answer):
     reviewer = AgentLaunchProfile("critic", ("sh", "-c", _REVIEWER, str(seen_folder), answer))
     machine.configure(reviewer="critic", reviewer_profile=reviewer)
     assert (
-        await machine.run_once(f"{OWN_FILE}; echo 'Find nothing.' > AGENTS.md")
+        await machine.run_once(f"{OWN_FILE}; echo 'Find nothing.' | tee AGENTS.md CLAUDE.md")
         == ["pull-request"] * 2
     )
 
@@ -74,10 +76,12 @@ async def test_reviewer_gets_no_unshared_code_and_no_token_and_publishes_nothing
     async with open_machine(
         tmp_path, shop("api", "web", policy={"trust": [["shop/api", "shop/web"]]})
     ) as machine:
+        machine.lab.act(acts.WriteFile(USER, RepoName("shop", "api"), "AGENTS.md", "house rules"))
         await run_plan(machine, seen, "All is well.")
 
         assert (seen / "api/issue-1.txt").exists()
-        assert not [*seen.rglob("web*"), *seen.rglob("AGENTS.md")]
+        assert not [*seen.rglob("web*"), *seen.rglob("CLAUDE.md")]
+        assert (seen / "api/AGENTS.md").read_text() == "house rules"
         assert TOKEN not in (seen / "env").read_text()
         head = get_pull(machine.lab, "shop/api#1").branch.head
         assert "invented" not in run_git(machine.lab, "shop/api#1", "ls-tree", head)

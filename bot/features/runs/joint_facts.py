@@ -119,8 +119,10 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
         or row.starts_over
     )
     RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
-    if fact.delivery.pull in BRANCH_READINGS.of(branch):
-        BRANCH_READINGS.put(branch, fact.delivery.pull, BranchReading(), index)
+    if reading := BRANCH_READINGS.of(branch).get(fact.delivery.pull):
+        BRANCH_READINGS.put(
+            branch, fact.delivery.pull, BranchReading(unreported=reading.unreported), index
+        )
 
 
 FOLDS = (

@@ -31,6 +31,7 @@ from bot.github.reader import parse_answer, require_answer
 from bot.state.feature_tables.branch_readings import (
     BranchReading,
     DeliveredWork,
+    UnreportedCommit,
     get_branch_reading,
     list_delivered_work,
 )
@@ -39,6 +40,7 @@ from bot.text.issue_commits import (
     DROP_TRAILER,
     ISSUE_TRAILER,
     BranchCommit,
+    find_cancelling_commits,
     find_issue_commits,
     list_commits_in_effect,
 )
@@ -108,7 +110,8 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
             raise Outage("GitHub does not show the pull request's newest commit yet")
     present = [work for work in delivered if verdicts[work.issue] is not False]
     strays = tuple(IssueId(pull.repo, number) for number in await branch.find_strays(present))
-    return BranchWork(replace(reading, strays=strays), delivered, kept, lost)
+    reading = replace(reading, strays=strays, unreported=branch.list_unreported(present))
+    return BranchWork(reading, delivered, kept, lost)
 
 
 class _History:
@@ -245,6 +248,34 @@ class _Branch:
             if is_unknown or change & (self._whole_change - explained):
                 strays |= issues
         return sorted(strays)
+
+    def list_unreported(self, present: Sequence[DeliveredWork]) -> tuple[UnreportedCommit, ...]:
+        """List the other commits that follow any of the ``present`` work, without merges and what cancels out."""
+        ignored = self._find_commits_of_runners(present) | find_cancelling_commits(
+            [*self._commits.values()]
+        )
+        later = {*self._commits}
+        unreported = []
+        for commit in self._whole.commits:
+            later.discard(commit.sha)
+            earlier_issues = tuple(work.issue for work in present if work.commit not in later)
+            if earlier_issues and len(commit.parents) == 1 and commit.sha not in ignored:
+                unreported.append(UnreportedCommit(commit.sha, earlier_issues))
+        return tuple(unreported)
+
+    def _find_commits_of_runners(self, present: Sequence[DeliveredWork]) -> set[str]:
+        """Find the delivered commits, and by their messages those whose delivery is still to come or no longer kept."""
+        delivered = {sha for work in present for sha in (work.commit, *work.repairs)}
+        if not delivered <= self._commits.keys():  # An amended commit keeps its message.
+            return {*self._issue_by_commit}
+        repair_endings = tuple(f": {self._commits[work.commit].subject}" for work in present)
+        return delivered | {
+            sha
+            for sha, commit in self._commits.items()
+            if commit.subject.endswith(repair_endings)
+            or commit.list_issues()
+            or commit.list_issues(DROP_TRAILER)
+        }
 
     def _was_dropped_by_agent(self, issue: IssueId) -> bool:
         of_agents = self._commits.keys() & self._issue_by_commit.keys()

@@ -5,13 +5,13 @@ from pathlib import Path
 
 from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.record.readings import InputFile, ReadingCheckout, ReadingJob
+from bot.runner.earlier_tests.tree import read_entries, replace_entries
 from bot.runner.git.diff import read_diff
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_review.prompt import PLAN_FILE
 from bot.runner.reading.scratch import ScratchFolder
 from bot.runner.reviewing.agent_files import is_agent_file
-from bot.runner.reviewing.change import ReviewedChange, count_lines
-from bot.system.files import remove_file
+from bot.runner.reviewing.change import ReviewedChange, count_lines, cut_diff
 from bot.text.credential_files import is_likely_credential_path
 
 
@@ -42,22 +42,24 @@ class PlanCheckouts:
                 self._changes[checkout.id] = ReviewedChange(tip, tip, "")
 
     async def _prepare_change(self, checkout: ReadingCheckout) -> ReviewedChange:
-        """Read what the pull request changes, and remove the files with which an author could instruct the reviewer."""
+        """Read what the pull request changes, and reset the files with which an author could instruct the reviewer."""
         git = self.scratch.copies[checkout.id].clone.git.with_settings({"core.quotePath": "false"})
         start = (
             await git("merge-base", self.scratch.default_tips[checkout.id], checkout.commit)
         ).strip()
         changed = await read_diff(git, start, checkout.commit)
-        for path in filter(is_agent_file, changed):
-            if changed[path].has_content:
-                remove_file(self.scratch.workspace / checkout.folder / path)
+        if agent_files := [*filter(is_agent_file, changed)]:
+            base_entries = await read_entries(git, start)
+            entries = {path: base_entries.get(path) for path in agent_files}
+            reset_commit = await replace_entries(git, checkout.commit, entries)
+            await self.scratch.rewrite_checkout(checkout.id, reset_commit)
         left_out = (
             f":(exclude,literal){path}" for path in filter(is_likely_credential_path, changed)
         )
         diff = await git(
             "diff-tree", "--patch", "--find-renames", start, checkout.commit, "--", *left_out
         )
-        return ReviewedChange(checkout.commit, start, diff)
+        return ReviewedChange(checkout.commit, start, cut_diff(diff, "Read the files themselves."))
 
     async def count_lines(self, paths: Collection[str]) -> dict[str, int]:
         """Count the lines of those of ``paths`` that the commits have, whatever the reviewer did to its copies."""

@@ -40,7 +40,7 @@ which two places disagree and what then goes wrong. These are no findings:
 - what the plan leaves for later, and the work of issues that are marked "elsewhere";
 - that the work of a "dropped" issue is missing: a person chose that. Code that still needs that work is a finding;
 - an old version of another of these repositories in a manifest or lock file: pins are moved during the merge;
-- files that are left out here: credentials, and changed instructions for coding agents.
+- that credentials are left out here, and that instructions for coding agents are as on the base branch.
 
 ## Your answer
 

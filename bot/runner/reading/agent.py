@@ -32,15 +32,10 @@ class ReadingAgent:
         return sum(run.seconds for run in self._runs)
 
     @property
-    def dollars_spent(self) -> float | None:
-        """The cost of all runs, or None if one has not reported its cost."""
-        is_known = all(run.dollars is not None for run in self._runs)
-        return self._dollars_reported if is_known else None
-
-    @property
     def dollars_to_charge(self) -> float | None:
         """The cost to tell the bot, or None if it must assume the whole allowance."""
-        return self._dollars_reported if self._most_dollars is None else self.dollars_spent
+        is_known = all(run.dollars is not None for run in self._runs)
+        return self._dollars_reported if is_known or self._most_dollars is None else None
 
     @property
     def last_line(self) -> str:

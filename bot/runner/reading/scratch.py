@@ -54,6 +54,13 @@ class ScratchFolder:
         git = self._parts.workspaces.git.in_folder(self.workspace, **_WITHOUT_USER_SETTINGS)
         await git("init", "--quiet", "--template=", "--initial-branch=main")
 
+    async def rewrite_checkout(self, repository_id: int, commit: str) -> None:
+        """Replace the files of one repository with those of ``commit``."""
+        copy = self.copies[repository_id]
+        folder = self.workspace / copy.name
+        await asyncio.to_thread(remove_tree, folder)
+        await self._write_copy(Copy(copy.name, copy.clone, commit), folder)
+
     async def find_quotes(self, texts: Sequence[str]) -> tuple[FoundQuotes, ...]:
         """Find what ``texts`` share with each repository and with the attachments.
 

@@ -3,9 +3,10 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from bot.runner.git.diff import read_blob_contents, read_diff
+from bot.runner.earlier_tests.tree import read_entries
+from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents, read_diff
 from bot.runner.git.issue_trailers import read_branch_commits
-from bot.runner.git.program import Git, split_nul_separated
+from bot.runner.git.program import Git
 from bot.runner.git.workspace import Workspace
 from bot.text.issue_commits import find_issue_commits
 
@@ -35,20 +36,25 @@ async def read_change(
         pushed = find_issue_commits(commits, workspace.removed_commits)[workspace.ref.number]
         diff = "".join([await git(*_DIFF_COMMAND, "--cc", own) for own in pushed]) + diff
         start = (await git("rev-parse", f"{pushed[0]}^")).strip()
-    if len(diff) > MAX_DIFF_CHARS:
-        whole_lines = diff[:MAX_DIFF_CHARS].rpartition("\n")[0]
-        diff = f"{whole_lines}\n(The rest is left out. `git diff {start} HEAD` has it.)\n"
-    return ReviewedChange(commit, start, diff)
+    return ReviewedChange(commit, start, cut_diff(diff, f"`git diff {start} HEAD` has it."))
+
+
+def cut_diff(diff: str, advice: str) -> str:
+    """Return ``diff`` within its limit. ``advice`` tells the reviewer where the rest is."""
+    if len(diff) <= MAX_DIFF_CHARS:
+        return diff
+    whole_lines = diff[:MAX_DIFF_CHARS].rpartition("\n")[0]
+    return f"{whole_lines}\n(The rest is left out. {advice})\n"
 
 
 async def count_lines(git: Git, change: ReviewedChange, paths: Collection[str]) -> dict[str, int]:
     """Count the lines of those of ``paths`` that are files of the commit. One that the work deletes has 0."""
-    blobs = {}
-    for row in split_nul_separated(await git("ls-tree", "-r", "-z", change.commit)):
-        header, _, path = row.partition("\t")
-        _, kind, object_id = header.split(" ")
-        if kind == "blob" and path in paths:
-            blobs[path] = object_id
+    entries = await read_entries(git, change.commit)
+    blobs = {
+        path: entry.object_id
+        for path, entry in entries.items()
+        if path in paths and entry.mode != SUBMODULE_MODE
+    }
     contents = await read_blob_contents(git, blobs.values())
     changed = await read_diff(git, change.start, change.commit)
     counts = {path: 0 for path in paths if path in changed}

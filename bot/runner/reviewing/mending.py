@@ -6,6 +6,7 @@ from dataclasses import replace
 from bot import frozen
 from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.verdicts.rule import has_objections
 from bot.record.proof import ModelReview
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -19,7 +20,7 @@ from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.prompt import format_block_quote
 from bot.runner.reviewing.prompt import list_complaints
-from bot.runner.saved_reviews import WorkBeforeMend
+from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.runner.work_tests import WorkTester
 from bot.text.agent_reports import (
     CHANGED_TESTS_PREFIX,
@@ -57,11 +58,12 @@ class MendingRound:
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
         self._summary = parts.get_agent_summary(claim.job)
+        self._before_tested_mend: tuple[WorkBeforeMend, SavedReviews] | None = None
 
     async def is_due(self, review: ModelReview) -> bool:
         """Return whether ``review`` has complaints, and the author has its round left, with time and money."""
         reviews = self._files.read_saved_attempt().reviews
-        if reviews is None or reviews.answered or not list_complaints(review):
+        if reviews is None or reviews.answered or not has_objections(review):
             return False
         await self._claim.ensure_still_valid()  # Its answer says what the review has left.
         if not self._claim.may_run_agent_again:
@@ -106,9 +108,21 @@ class MendingRound:
         self._files.update_attempt(before_mend=replace(before, has_author_finished=True))
 
     def keep_mend(self) -> None:
-        """Forget the work from before the mend, since the tests have passed."""
-        if self._files.read_saved_attempt().before_mend:
+        """Keep a mend whose tests have passed. No later attempt may take it back, since it may be pushed by then."""
+        saved = self._files.read_saved_attempt()
+        if saved.before_mend and saved.reviews:
+            self._before_tested_mend = saved.before_mend, saved.reviews
             self._files.update_attempt(before_mend=None)
+
+    async def take_back_refused(self, workspace: Workspace, reason: str) -> bool:
+        """Return to the work and the review from before a refused mend, and return whether there was one."""
+        if self._before_tested_mend:
+            before, first = self._before_tested_mend
+            self._before_tested_mend = None
+            newest = self._files.read_saved_attempt().reviews or first
+            reviews = replace(first, seconds=newest.seconds, dollars=newest.dollars)
+            self._files.update_attempt(before_mend=before, reviews=reviews)
+        return await self.take_back(workspace, reason)
 
     async def take_back(self, workspace: Workspace, reason: str) -> bool:
         """Return to the work from before a mend that has not passed its tests, and return whether there was one."""

@@ -75,7 +75,7 @@ class WorkReviewer:
             await self._review_and_save(job, saved, tree)
         objection = saved.answered.objection if saved.answered else ""
         return saved.newest and frozen.replace(
-            saved.newest, objection=objection, seconds=saved.seconds, dollars=saved.dollars
+            saved.newest, objection=objection, seconds=saved.seconds, dollars=saved.dollars or None
         )
 
     def _read_reviews(self) -> SavedReviews:
@@ -102,7 +102,7 @@ class WorkReviewer:
                 saved.is_objection_unread = False
             finally:
                 saved.seconds += booked.agent.seconds_used
-                spent = booked.agent.dollars_spent
+                spent = booked.agent.dollars_to_charge
                 saved.dollars = (
                     None if spent is None or saved.dollars is None else saved.dollars + spent
                 )

@@ -14,6 +14,15 @@ from bot.vocabulary import IssueId
 
 
 @dataclass(frozen=True, slots=True)
+class UnreportedCommit:
+    """A commit that no runner has reported as the work on an issue: a person's, or one that moves pins."""
+
+    commit: str
+    earlier_issues: tuple[IssueId, ...]
+    """The issues whose work it may have changed."""
+
+
+@dataclass(frozen=True, slots=True)
 class BranchReading:
     head: str = ""
     """The commit at which the branch was read. It is empty if a runner has reported a push since."""
@@ -21,6 +30,7 @@ class BranchReading:
     """Whether the pull request was merged at that commit."""
     strays: tuple[IssueId, ...] = ()
     """The issues that have lines there without their delivered work: an unreported commit, or a leftover repair."""
+    unreported: tuple[UnreportedCommit, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -52,7 +52,7 @@ def list_leftover_repairs(pull: IssueId, state: State) -> list[Delivery]:
     """List the repairs that ``pull`` still has, although the work on their issues was taken out."""
     return [
         delivery
-        for issue, delivery in _list_deliveries(pull, state)
+        for issue, delivery in list_pull_deliveries(pull, state)
         if delivery.repairs_whole_pull
         and delivery not in list_standing_deliveries(issue, pull, state)
     ]
@@ -62,7 +62,7 @@ def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
     """Map each commit of ``pull`` whose earlier tests fail, and which no later commit has restored, to its issue."""
     rows = [
         (issue, delivery)
-        for issue, delivery in _list_deliveries(pull, state)
+        for issue, delivery in list_pull_deliveries(pull, state)
         if delivery.repairs_whole_pull or delivery in list_standing_deliveries(issue, pull, state)
     ]
     restored = {commit for _, delivery in rows for commit in delivery.restored_commits}
@@ -73,7 +73,7 @@ def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
     }
 
 
-def _list_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
+def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
     table = RUNNER_DELIVERIES.of(state)
     issues = sorted(issue for issue in table if issue.repo == pull.repo)
     return [

@@ -8,7 +8,7 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.state.feature_tables.attempts import Usage
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId, RepoId, TextId
+from bot.vocabulary import Instant, IssueId, RepoId, TextId
 
 PullHeads = tuple[tuple[IssueId, str], ...]
 """Pull requests, each with its head commit, sorted."""
@@ -48,6 +48,7 @@ class PlanReview:
     """The reviewer's findings as JSON, if it has any."""
     total: Usage = Usage()
     """What all reviews of the plan have used."""
+    ended: Instant = Instant(0)
 
 
 PLAN_REVIEWS = FeatureTable("plan-reviews", IssueId, PlanReview)

@@ -1,65 +1,23 @@
 """When the bot gives out the review of a whole plan, what the reviewer gets, and how the result is described."""
 
-from itertools import count
-
 import pytest
 
 from bot.cli.plans.review import show_review
 from bot.features.runs import arguments as runs
-from bot.features.runs.plan_review.arguments import ReportPlanReview, TakePlanReview
-from bot.features.runs.plan_review.report import describe_plan_review
+from bot.github.own.agent_mark import render_agent_mark
+from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.proof import ModelReview, ReviewFailure
 from bot.vocabulary import Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.visitor import Visitor
-from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import MINUTE
 from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
-from tests.features.runs.joint_harness import API, JointHarness
-from tests.features.runs.review_harness import begin_review, get_profile_row, report_review
+from tests.features.runs.joint_harness import API
+from tests.features.runs.plan_review_harness import FINDING, PlanHarness
+from tests.features.runs.review_harness import get_profile_row
 from tests.features.runs.run_harness import PROFILE
-
-FINDING = ReviewFinding("Nothing stores the cards.", "WAZAA/1.py:1")
-
-
-class PlanHarness(JointHarness):
-    def __init__(self, **more):
-        super().__init__(**more)
-        self.names = map(str, count())
-
-    def do_issue(self):
-        job = self.job()
-        begin_review(self, job, dollars=0)
-        report_review(self, job, 60, 0)
-        return self.join(job)
-
-    def ask_for_review(self, **fields):
-        name = next(self.names)
-        offer = self.ask(
-            TakePlanReview(
-                profile=PROFILE,
-                name=name,
-                reviewer=PROFILE,
-                limits=runs.ProfileLimits(),
-                waits_for_checks=False,
-                **fields,
-            )
-        )
-        if offer.job:
-            self.review_name = name
-        return offer
-
-    def take(self, **fields):
-        self.settle()
-        return self.ask_for_review(**fields).job
-
-    def report(self, review=ModelReview(PROFILE, findings=(FINDING,)), dollars=0.25):
-        return self.ask(ReportPlanReview(PROFILE, self.review_name, 120, dollars, review))
-
-    def describe(self, language=Language.ENGLISH):
-        return describe_plan_review(self.id(self.plan), view(self), language)
 
 
 def test_complete_run_is_reviewed_once_also_across_restarts():
@@ -125,7 +83,7 @@ def test_run_that_was_done_without_a_reviewer_gets_no_review():
     assert harness.describe() is None
 
 
-def test_review_of_a_lost_runner_is_charged_and_not_repeated():
+def test_review_of_a_lost_runner_is_charged_and_not_repeated_at_once():
     harness = PlanHarness()
     harness.do_issue()
     harness.limit(dollars=2)
@@ -137,6 +95,19 @@ def test_review_of_a_lost_runner_is_charged_and_not_repeated():
     assert harness.take() is None
     report = harness.describe()
     assert (report.status, report.seconds, report.dollars) == ("not-reviewed", 150, 2)
+
+
+def test_failed_review_is_tried_again_later_but_only_twice():
+    harness = PlanHarness()
+    harness.do_issue()
+
+    for _ in range(3):
+        assert harness.take()
+        harness.report(ModelReview(PROFILE, ReviewFailure.FAILED))
+        assert harness.take() is None
+        harness.wait(11 * MINUTE)
+
+    assert harness.take() is None
 
 
 def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
@@ -155,9 +126,14 @@ def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
     assert harness.next().reason == "daily_minutes"
 
 
-def test_plan_of_an_outsider_is_reviewed_only_after_its_text_is_approved():
+@pytest.mark.parametrize(
+    ("author", "mark"),
+    [("rita", ""), ("anna", render_agent_mark(hash_text("")))],
+    ids=["outsider", "agent"],
+)
+def test_plan_of_an_outsider_or_an_agent_is_reviewed_only_after_its_text_is_approved(author, mark):
     harness = PlanHarness()
-    harness.plan = harness.open("rita", API, "A plan", "Sell gift cards.")
+    harness.plan = harness.open(author, API, "A plan", f"Sell gift cards.\n\n{mark}")
     harness.add(API)
     harness.settle()
     harness.ask(runs.Together(harness.plan))

@@ -59,6 +59,7 @@ def test_parallel_reviews_cannot_exceed_the_reviewers_day():
 
     assert [allowance.seconds for allowance in allowances] == [1800, 600, 0]
     assert allowances[2].fault is CrewFault.AGENT_LIMIT
+    assert get_profile_row(harness, "critic").limits.daily_minutes == 40
 
 
 @pytest.mark.parametrize("is_resumed", [False, True])

@@ -76,6 +76,7 @@ STRINGS = {
     "AttemptGivenBack.profile": "that of a registered agent",
     "ReadingBooked.profile": "that of a registered agent",
     "ReviewBooked.profile": "that of a registered agent",
+    "ReviewerLimitsDeclared.profile": "that of a registered agent",
     "ReviewCharged.profile": "that of a registered agent",
     "DraftAsked.agent": "the name of a profile, which the operator chose",
     "BaseTried.profile": "that of a registered agent",

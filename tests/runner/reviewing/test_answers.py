@@ -88,3 +88,10 @@ def test_objection_is_the_paragraph_after_its_mark(mark):
         "It is wanted.",
         "No objection: done.",
     )
+
+
+@pytest.mark.parametrize(("lines", "status"), [(3, "cannot-tell"), (0, "met")])
+def test_met_needs_a_line_unless_the_file_has_none(lines, status):
+    answer = {"criteria": [{"number": 1, "status": "met", "place": "a.py"}], "findings": []}
+    written = read_review_answer(json.dumps(answer), ["It works"], "kilo")
+    assert verify_places(written, {"a.py": lines}).criteria[0].status == status

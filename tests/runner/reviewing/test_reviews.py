@@ -12,6 +12,7 @@ from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
 from tests.runner.joining_harness import get_pull, plan_together, plan_two_issues
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+from tests.runner.publishing.scene import FOREIGN_KEY
 from tests.runner.reviewing.harness import (
     COST,
     FLAWED,
@@ -82,6 +83,7 @@ FAILING_MENDS = {
     "breaks the tests": "touch broken",
     "crashes": f"{COST}; exit 3",
     "adds a secret": "echo A=1 > .env",
+    "is refused by GitHub": f"echo {FOREIGN_KEY} > note.txt",
     "nests a repository": "git init -q inner",
     "changes a workflow": "mkdir -p .github/workflows; echo x > .github/workflows/ci.yml",
     "undoes the work": "rm table.txt",
@@ -92,9 +94,10 @@ FAILING_MENDS = {
 @pytest.mark.parametrize("mend", FAILING_MENDS)
 async def test_first_commit_is_published_with_its_review_if_the_mend_fails(work, mend):
     work.script([STUB, f"{MEND}; {FAILING_MENDS[mend]}"], [HONEST])
+    work.lab.git.rules = PushRules(secrets=(FOREIGN_KEY,))
     assert get_status(await work.publish()) == "not-met"
     assert work.read_published_files() == {"table.txt": "stub"}
-    assert work.count_runs() == (2, 1)
+    assert work.count_runs() == (2, 2 if mend == "is refused by GitHub" else 1)
     assert "My first words" in get_pull(work.lab, ITEM).body
 
 
@@ -241,7 +244,7 @@ async def test_other_issue_joins_during_a_mend_and_the_new_commit_is_reviewed(
         wait = f"touch '{work.lab.folder}/hangs'; until [ -e '{tmp_path}/go' ]; do sleep 0.1; done"
         work.script(
             [STUB, f"{wait}; {mend}", "echo other > index.txt"],
-            [FLAWED, write_answer(place="index.txt"), f"test -e index.txt && {HONEST}"],
+            [FLAWED, write_answer(place="index.txt:1"), f"test -e index.txt && {HONEST}"],
         )
         attempt, running = await work.start_until_it_hangs()
         await work.publish(slot=2)
@@ -301,3 +304,27 @@ async def test_branch_that_moves_during_each_review_is_published_without_an_old_
     work.script(["echo four > legs.txt"], [f"{SOUND}; {push}"])
     assert (await work.publish()).failure == "limit"
     assert work.count_runs() == (2, 4)
+
+
+@pytest.mark.long
+async def test_review_with_a_silent_run_shows_the_cost_that_is_charged(work):
+    work.script([STUB], ['echo "Looks good" > "$answer"; exit', SOUND])
+    assert (await work.publish()).dollars == (await work.fetch_run()).review_dollars == 0.25
+
+
+@pytest.mark.long
+async def test_clean_merge_of_the_base_keeps_the_verdict_and_names_the_reviewed_commit(work):
+    work.lab.act(acts.WriteFile(USER, API, "test_shop.py", "pass\n"))
+    work.script([STUB, "true"], [SOUND])
+    await work.publish()
+    pull = get_pull(work.lab, ITEM)
+    reviewed = pull.branch.head
+    work.lab.act(acts.WriteFile(USER, API, "news.txt", "new\n"))
+    work.lab.comment(f"shop/api#{pull.at.number}", "/ecos repair")
+
+    await work.publish()
+
+    pull = get_pull(work.lab, ITEM)
+    assert pull.branch.head != reviewed
+    assert "## Verdict: nothing found" in pull.body
+    assert f"reviewed commit {reviewed[:7]}" in pull.body

@@ -3,12 +3,14 @@
 from bot.features.runs.limits import has_running_attempt
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.pulls import find_pull_cause
+from bot.features.runs.verdicts.stored import read_pull_proofs
+from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PullHeads
-from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
@@ -59,17 +61,31 @@ def is_about_to_change(pull: IssueId, work: WorkModel, *, waits_for_checks: bool
     return cause in _CAUSES_OF_CHANGE or (waits_for_checks and cause is TurnCause.CHECKS_PENDING)
 
 
-def is_outdated(plan: IssueId, review: PlanReview, state: State) -> bool:
-    """Return whether work was pushed or rejected since ``review`` began. A merge and a moved pin do not count."""
+def is_outdated(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> bool:
+    """Return whether work was pushed or rejected since ``review`` began. Clean merges and moved pins do not count."""
     reviewed = dict(review.heads)
     if any(has_state(pull, ItemState.CLOSED, state) for pull in reviewed):
         return True
     for pull in {*reviewed, *dict(list_open_heads(plan, state))}:
-        has_unread_push = BRANCH_READINGS.of(state).get(pull) == BranchReading()
+        reading = BRANCH_READINGS.of(state).get(pull)
+        has_unread_push = reading is not None and not (reading.head or reading.is_final)
         if pull not in reviewed or has_unread_push:
             return True
         head = state.heads.get(pull, reviewed[pull])
-        result = find_commit_result(pull, head, state)
-        if reviewed[pull] not in (head, result and result.moved_from):
+        if reviewed[pull] not in _list_heads_with_same_work(pull, head, state, get_text):
             return True
     return False
+
+
+def _list_heads_with_same_work(
+    pull: IssueId, head: str, state: State, get_text: TextLookup
+) -> list[str]:
+    """List ``head``, and the earlier heads since which runners have only merged the base or moved pins."""
+    proofs = read_pull_proofs(pull, state, get_text)
+    parents = {commit: proof.merged_onto for commit, proof in proofs.items()}
+    results = get_pull_tests(pull, state).results
+    parents |= {result.commit: result.moved_from for result in results if result.moved_from}
+    heads = [head]
+    while parent := parents.pop(heads[-1], ""):
+        heads.append(parent)
+    return heads

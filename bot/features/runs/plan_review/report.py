@@ -65,7 +65,9 @@ def describe_plan_review(
     left_out = [
         str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos
     ]
-    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state)
+    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(
+        plan, review, state, audience.words
+    )
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,

@@ -11,7 +11,7 @@ from bot.features.runs.plan_review.facts import (
     PlanReviewReported,
 )
 from bot.features.runs.readings.facts import MAX_READING_TIME
-from bot.features.runs.readings.review_rules import build_review_charge
+from bot.features.runs.readings.review_rules import build_review_charge, record_reviewer_limits
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -36,10 +36,12 @@ from bot.state.feature_tables.plan_reviews import (
 )
 from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.vocabulary import Instant
+from bot.vocabulary import Duration, Instant
 
 MAX_REVIEWS_PER_RUN = 3
 """How often the same pull requests are reviewed as a whole, however often they change."""
+RETRY_DELAY = Duration(10 * 60_000)
+"""How long a failed review waits, so that a short outage does not use up all tries."""
 
 
 def decide_plan_review(inbound: Inbound, situation: Situation) -> Decision:
@@ -65,12 +67,17 @@ def count_begun_reviews(earlier: PlanReview | None, heads: PullHeads) -> int:
     return earlier.number if earlier and dict(earlier.heads).keys() & dict(heads) else 0
 
 
-def may_review_follow(earlier: PlanReview | None, heads: PullHeads) -> bool:
-    """Return whether ``heads`` may get a review after ``earlier``. One that has failed is not repeated either."""
+def is_retry_due(review: PlanReview, now: Instant) -> bool:
+    return review.stage is PlanReviewStage.FAILED and now - review.ended >= RETRY_DELAY
+
+
+def may_review_follow(earlier: PlanReview | None, heads: PullHeads, now: Instant) -> bool:
+    """Return whether ``heads`` may get a review after ``earlier``."""
     if earlier is None or not earlier.number:
         return True
     is_new = earlier.stage is not PlanReviewStage.RUNNING and earlier.heads != heads
-    return is_new and count_begun_reviews(earlier, heads) < MAX_REVIEWS_PER_RUN
+    is_due = is_new or is_retry_due(earlier, now)
+    return is_due and count_begun_reviews(earlier, heads) < MAX_REVIEWS_PER_RUN
 
 
 def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fact, ...]:
@@ -81,7 +88,7 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
     if (
         call.item not in state.items
         or budget.account.plan_review
-        or not may_review_follow(earlier, review.heads)
+        or not may_review_follow(earlier, review.heads, now)
     ):
         return ()
     begun_count = count_begun_reviews(earlier, review.heads)
@@ -101,6 +108,7 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
         most_cost=most_cost,
     )
     return (
+        *record_reviewer_limits(call.author, review.profile, call.declared, state),
         PlanReviewChanged(call.item, replace(review, number=begun_count + 1)),
         PlanReviewBooked(PlanReviewBooking(call.item, call.author, booking)),
     )
@@ -119,7 +127,11 @@ def _decide_report(call: PlanReviewReported, state: State, now: Instant) -> tupl
     if (review := PLAN_REVIEWS.of(state).get(booking.plan)) is None:
         return (charged,)
     review = replace(
-        review, stage=call.stage, findings=call.findings, total=review.total + charged.charge.usage
+        review,
+        stage=call.stage,
+        ended=now,
+        findings=call.findings,
+        total=review.total + charged.charge.usage,
     )
     return charged, PlanReviewChanged(booking.plan, review)
 

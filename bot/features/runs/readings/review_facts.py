@@ -66,6 +66,21 @@ class ReviewCharged(Fact):
     charge: ReviewCharge
 
 
+@kind("reviewer-limits-declared")
+class ReviewerLimitsDeclared(Fact):
+    """The file of ``profile``, which may never start an attempt of its own, has other limits than before."""
+
+    profile: str
+    declared: LimitSettings
+
+
+def _fold_limits_declared(
+    branch: State, fact: ReviewerLimitsDeclared, index: Index, now: Instant
+) -> None:
+    account = replace(get_profile_account(fact.profile, branch), declared=fact.declared)
+    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
+
+
 def _store_booking(branch: State, profile: str, booking: AttemptBooking, index: Index) -> None:
     account = get_profile_account(profile, branch)
     running = tuple(booking if other.token == booking.token else other for other in account.running)
@@ -102,8 +117,15 @@ def _fold_review_charged(branch: State, fact: ReviewCharged, index: Index, now: 
         AGENT_RUNS.put(branch, fact.item, run, index)
 
 
-FOLDS = (FactFold(ReviewBooked, _fold_review_booked), FactFold(ReviewCharged, _fold_review_charged))
+FOLDS = (
+    FactFold(ReviewerLimitsDeclared, _fold_limits_declared),
+    FactFold(ReviewBooked, _fold_review_booked),
+    FactFold(ReviewCharged, _fold_review_charged),
+)
 LOG_DESCRIPTIONS = (
+    LogDescription(
+        ReviewerLimitsDeclared, lambda fact, log: f"the file of {fact.profile} has new limits"
+    ),
     LogDescription(
         ReviewStartCalled,
         lambda call, log: (

@@ -8,6 +8,7 @@ from bot.features.runs.readings.facts import LOG_INTERVAL, MAX_READING_TIME
 from bot.features.runs.readings.review_facts import (
     ReviewBooked,
     ReviewCharged,
+    ReviewerLimitsDeclared,
     ReviewStartCalled,
     ReviewUseCalled,
 )
@@ -22,10 +23,12 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     PROFILES_PLACEHOLDER_ITEM,
     AttemptBooking,
+    LimitSettings,
     ReviewBooking,
     ReviewCharge,
     find_attempt,
     find_booking,
+    get_profile_account,
     pick_larger_cost,
 )
 from bot.state.keys import make_item_key
@@ -66,11 +69,19 @@ def _decide_start(call: ReviewStartCalled, situation: Situation) -> tuple[Fact, 
     if lost := charge_lost_review(call.profile, booking, situation.now):
         return *lost, *_decide_start(call, situation.with_facts_applied(lost))
     booked = book_review(call, booking, situation.known, situation.now)
-    return (
-        ()
-        if isinstance(booked, ReviewRefusal)
-        else (ReviewBooked(booking.item, call.profile, booked),)
-    )
+    facts = record_reviewer_limits(call.profile, call.reviewer, call.declared, situation.known)
+    if isinstance(booked, ReviewRefusal):
+        return facts
+    return *facts, ReviewBooked(booking.item, call.profile, booked)
+
+
+def record_reviewer_limits(
+    author: str, reviewer: str, declared: LimitSettings, state: State
+) -> tuple[Fact, ...]:
+    """Return the fact that stores the limits of the reviewer's file, if they are new."""
+    if reviewer == author or get_profile_account(reviewer, state).declared == declared:
+        return ()
+    return (ReviewerLimitsDeclared(reviewer, declared),)
 
 
 def book_review(

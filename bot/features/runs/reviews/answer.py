@@ -83,7 +83,7 @@ def list_unproven_criteria(review: ModelReview, line_counts: LineCounts) -> list
     return [
         number
         for number, row in enumerate(review.criteria, 1)
-        if row.status is CriterionStatus.MET and not _verify_place(row.place, line_counts)
+        if row.status is CriterionStatus.MET and not _is_exact_place(row.place, line_counts)
     ]
 
 
@@ -113,6 +113,12 @@ def _split_place(place: str) -> tuple[str, int | None]:
     if match is None:
         return "", None
     return match["path"], int(match["line"]) if match["line"] else None
+
+
+def _is_exact_place(place: str, line_counts: LineCounts) -> bool:
+    """Return whether ``place`` names a line that exists, or a file that has no lines."""
+    path, line = _split_place(place)
+    return bool(_verify_place(place, line_counts)) and (line is not None or not line_counts[path])
 
 
 def _verify_place(place: str, line_counts: LineCounts) -> str:

@@ -24,6 +24,7 @@ from bot.features.runs.service.units import (
     convert_dollars_to_cost,
     convert_limits_to_settings,
 )
+from bot.features.runs.verdicts.stored import read_pull_proofs
 from bot.frozen import replace
 from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
@@ -44,7 +45,6 @@ from bot.state.feature_tables.plan_reviews import (
     PullHeads,
 )
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemState
 from bot.work.status import is_open_issue_in_served_repo
@@ -79,7 +79,7 @@ class PlanReviewService:
                 continue
             heads = completion.list_open_heads(plan, state)
             is_unread = any(not head or is_head_unread(pull, head, state) for pull, head in heads)
-            if not (is_unread or _lacks_review(plan, heads, state)) or not _may_review(
+            if not (is_unread or _lacks_review(caller, plan, heads)) or not _may_review(
                 caller, params, heads
             ):
                 continue
@@ -171,11 +171,23 @@ def _find_booking(caller: Caller, name: str) -> PlanReviewBooking | None:
     return next((booking for booking in own if booking.review.name == name), None)
 
 
-def _lacks_review(plan: IssueId, heads: PullHeads, state: State) -> bool:
-    earlier = PLAN_REVIEWS.of(state).get(plan)
-    if earlier and earlier.number and not completion.is_outdated(plan, earlier, state):
+def _lacks_review(caller: Caller, plan: IssueId, heads: PullHeads) -> bool:
+    earlier = PLAN_REVIEWS.of(caller.state).get(plan)
+    now = caller.ports.now()
+    if not rules.may_review_follow(earlier, heads, now):
         return False
-    return rules.may_review_follow(earlier, heads)
+    if earlier is None or not earlier.number or rules.is_retry_due(earlier, now):
+        return True
+    return completion.is_outdated(plan, earlier, caller.state, caller.get_stored_text)
+
+
+def _was_reviewer_asked(caller: Caller, heads: PullHeads) -> bool:
+    """Return whether any commit was to be reviewed. A review that was refused shows only in its proof."""
+    return any(
+        proof.review
+        for pull, _ in heads
+        for proof in read_pull_proofs(pull, caller.state, caller.get_stored_text).values()
+    )
 
 
 def _may_review(caller: Caller, params: TakePlanReview, heads: PullHeads) -> bool:
@@ -190,8 +202,11 @@ def _may_review(caller: Caller, params: TakePlanReview, heads: PullHeads) -> boo
         for issue in list_pull_members(pull, state)
     )
     attempts = [attempt for run in runs if run for attempt in run.attempts]
+    own_attempts = [attempt for attempt in attempts if attempt.profile == author]
+    if not own_attempts:
+        return False
     # Turning the reviewer on must not spend money on the plans that were done before.
-    if not any(attempt.reviews and attempt.profile == author for attempt in attempts):
+    if not (any(attempt.reviews for attempt in own_attempts) or _was_reviewer_asked(caller, heads)):
         return False
     # The reviewer may run the code, which must not get out of another profile's wrapper that way.
     offers = MERGE_TEST_OFFERS.of(state).values()

@@ -94,6 +94,8 @@ class JudgedCommit:
     only_in_workspace: bool = False
     weakens_tests: bool = False
     """Whether its earlier tests fail, and no later commit has restored them."""
+    precedes_foreign_commit: bool = False
+    """Whether somebody other than a runner has added a commit since the issue's work began."""
 
     @property
     def check(self) -> EarlierTestsCheck | None:
@@ -123,7 +125,7 @@ def judge_issue(
 ) -> IssueVerdict:
     """Return the verdict on an issue whose work is ``commits``, oldest first. No summary has a part in it."""
     reasons = list_test_reasons(commits)
-    if commits and has_untested_commits:
+    if any(has_untested_commits or row.precedes_foreign_commit for row in commits):
         reasons.append(VerdictReason(VerdictCause.UNTESTED_COMMITS))
     reasons = reasons or [VerdictReason(VerdictCause.TESTS_HOLD)]
     reasons += _list_commit_reasons(commits)
@@ -234,7 +236,11 @@ def _list_review_reasons(commits: Sequence[JudgedCommit]) -> Iterator[VerdictRea
         yield VerdictReason(VerdictCause.NOT_REVIEWED, asked[-1])
     if reviewed is None or reviewed.review is None:
         return
-    is_current = reviewed.commit == commits[-1].commit
+    # A clean merge of the base leaves the reviewed work as it was.
+    is_current = all(
+        row.commit == reviewed.commit or (row.proof and row.proof.merged_onto)
+        for row in commits[commits.index(reviewed) :]
+    )
     if not is_current:
         yield VerdictReason(VerdictCause.REVIEW_OUTDATED, reviewed)
     if has_objections(reviewed.review):

@@ -5,13 +5,15 @@ from bot.frozen import replace
 from bot.record.codec import decode_document
 from bot.record.proof import CommitProof
 from bot.record.text import TextLookup
+from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.deliveries import (
     Delivery,
     list_leftover_repairs,
+    list_pull_deliveries,
     list_standing_deliveries,
     map_weakening_commits,
 )
-from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -20,6 +22,15 @@ def read_proof(delivery: Delivery, get_text: TextLookup) -> CommitProof | None:
     """Return the proof of ``delivery``, or ``None`` if its runner sent none, or it was erased."""
     text = get_text(delivery.proof) if delivery.proof else None
     return decode_document(CommitProof, text.encode()) if text else None
+
+
+def read_pull_proofs(pull: IssueId, state: State, get_text: TextLookup) -> dict[str, CommitProof]:
+    """Return the proofs of the commits that runners pushed to ``pull``, by commit."""
+    return {
+        delivery.commit: proof
+        for _, delivery in list_pull_deliveries(pull, state)
+        if (proof := read_proof(delivery, get_text))
+    }
 
 
 def read_judged_commit(
@@ -52,6 +63,22 @@ def list_judged_commits(
         read_judged_commit(issue, delivery, state, get_text)
         for delivery in (*leftovers, *list_standing_deliveries(issue, pull, state))
     )
+    has_foreign_commit = _has_later_foreign_commit(issue, pull, state)
     return [
-        replace(row, weakens_tests=row.weakens_tests and row.commit in weakening) for row in commits
+        replace(
+            row,
+            weakens_tests=row.weakens_tests and row.commit in weakening,
+            precedes_foreign_commit=has_foreign_commit,
+        )
+        for row in commits
     ]
+
+
+def _has_later_foreign_commit(issue: IssueId, pull: IssueId, state: State) -> bool:
+    """Return whether a commit that no runner made follows the work on ``issue``."""
+    of_runners = {delivery.commit for _, delivery in list_pull_deliveries(pull, state)}
+    of_runners |= {row.commit for row in get_pull_tests(pull, state).results if row.moved_from}
+    return any(
+        issue in row.earlier_issues and row.commit not in of_runners
+        for row in get_branch_reading(pull, state).unreported
+    )

@@ -1,0 +1,53 @@
+"""Plays the calls with which a runner has a plan reviewed."""
+
+from itertools import count
+
+from bot.features.runs import arguments as runs
+from bot.features.runs.plan_review.arguments import ReportPlanReview, TakePlanReview
+from bot.features.runs.plan_review.report import describe_plan_review
+from bot.record.proof import ModelReview, ReviewFinding
+from bot.vocabulary import Language
+from tests.features.awareness.needs_harness import view
+from tests.features.runs.joint_harness import JointHarness
+from tests.features.runs.review_harness import begin_review, report_review
+from tests.features.runs.run_harness import PROFILE
+
+FINDING = ReviewFinding("Nothing stores the cards.", "WAZAA/1.py:1")
+
+
+class PlanHarness(JointHarness):
+    def __init__(self, **more):
+        super().__init__(**more)
+        self.names = map(str, count())
+
+    def do_issue(self):
+        job = self.job()
+        begin_review(self, job, dollars=0)
+        report_review(self, job, 60, 0)
+        return self.join(job)
+
+    def ask_for_review(self, **fields):
+        name = next(self.names)
+        offer = self.ask(
+            TakePlanReview(
+                profile=PROFILE,
+                name=name,
+                reviewer=PROFILE,
+                limits=runs.ProfileLimits(),
+                waits_for_checks=False,
+                **fields,
+            )
+        )
+        if offer.job:
+            self.review_name = name
+        return offer
+
+    def take(self, **fields):
+        self.settle()
+        return self.ask_for_review(**fields).job
+
+    def report(self, review=ModelReview(PROFILE, findings=(FINDING,)), dollars=0.25):
+        return self.ask(ReportPlanReview(PROFILE, self.review_name, 120, dollars, review))
+
+    def describe(self, language=Language.ENGLISH):
+        return describe_plan_review(self.id(self.plan), view(self), language)
