@@ -3,11 +3,12 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from bot.runner.earlier_tests.tree import TreeEntry, read_entries, replace_entries
+from bot.runner.earlier_tests.tree import replace_entries
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, check_out_fresh
 from bot.runner.git.rebasing import apply_and_commit
 from bot.runner.git.reverting import list_commits_to_revert, revert_commits
+from bot.runner.git.tree_entries import TreeEntry, read_entries
 from bot.runner.git.workspaces import WorkspaceStore
 
 

@@ -4,10 +4,10 @@ import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import NamedTuple
 
 from bot.runner.git.diff import read_blob_contents, read_blob_sizes, read_diff
-from bot.runner.git.program import Git, split_nul_separated
+from bot.runner.git.program import Git
+from bot.runner.git.tree_entries import TreeEntry, read_entries
 from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.suites.change import Change, CommitFiles
 from bot.toolchains.toolchain import Command
@@ -15,13 +15,6 @@ from bot.toolchains.toolchain import Command
 MAX_READ_BYTES = 2_000_000
 """The size above which a file is judged by its path alone."""
 _SCRATCH_AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
-
-
-class TreeEntry(NamedTuple):
-    """A file of a commit."""
-
-    mode: str
-    object_id: str
 
 
 async def read_earlier_suite(
@@ -57,16 +50,6 @@ async def build_earlier_commit(git: Git, before: str, commit: str, suite: Earlie
         object_id = await git("hash-object", "-w", "--stdin", stdin=text)
         entries[path] = TreeEntry("100644", object_id.strip())
     return await replace_entries(git, commit, entries)
-
-
-async def read_entries(git: Git, commit: str) -> dict[str, TreeEntry]:
-    """Read all files of ``commit``, by path."""
-    entries = {}
-    for row in split_nul_separated(await git("ls-tree", "-r", "-z", commit)):
-        header, _, path = row.partition("\t")
-        mode, _, object_id = header.split(" ")
-        entries[path] = TreeEntry(mode, object_id)
-    return entries
 
 
 async def replace_entries(git: Git, commit: str, entries: Mapping[str, TreeEntry | None]) -> str:

@@ -3,7 +3,8 @@
 from collections.abc import Callable
 
 from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents
-from bot.runner.git.program import Git, split_nul_separated
+from bot.runner.git.program import Git
+from bot.runner.git.tree_entries import read_entries
 from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.table import is_manifest
 from bot.toolchains.toolchain import ProjectFiles
@@ -19,9 +20,7 @@ async def read_project_files(
     names = set()
     manifest_ids = {}
     submodules = {}
-    for entry in split_nul_separated(await git("ls-tree", "-r", "-z", commit)):
-        header, _, path = entry.partition("\t")
-        mode, _, object_id = header.split(" ")
+    for path, (mode, object_id) in (await read_entries(git, commit)).items():
         names.add(path.partition("/")[0])
         if mode == SUBMODULE_MODE:
             submodules[path] = object_id

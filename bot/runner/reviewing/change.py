@@ -3,10 +3,10 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from bot.runner.earlier_tests.tree import read_entries
 from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents, read_diff
 from bot.runner.git.issue_trailers import read_branch_commits
 from bot.runner.git.program import Git
+from bot.runner.git.tree_entries import read_entries
 from bot.runner.git.workspace import Workspace
 from bot.text.issue_commits import find_issue_commits
 
