@@ -33,7 +33,7 @@ class EarlierTestsOutcome(StrEnum):
     TURNED_OFF = "turned-off"
     """They were not run, since the profile says so."""
     CANNOT_TELL = "cannot-tell"
-    """They were not run, since the files do not tell tests from code."""
+    """The files do not tell tests from code, or from its build."""
     COULD_NOT_RUN = "could-not-run"
     """Their run gave no result, for example since the time was up."""
     FAILED_BEFORE = "failed-before"
@@ -69,6 +69,8 @@ class EarlierTestsCheck:
     """Whether the commit changes code and adds no test."""
     restored_commits: tuple[str, ...] = ()
     """Those of ``RunnerJob.weakening_commits`` whose earlier tests pass again on this commit."""
+    ignored_failures: tuple[str, ...] = ()
+    """The tests that the commit's own run names as failed, although its command succeeds."""
 
 
 class CriterionStatus(StrEnum):

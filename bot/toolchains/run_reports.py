@@ -9,7 +9,23 @@ from bot.toolchains.table import SUITES
 
 _READERS = {name: reader for suite in SUITES for name, reader in suite.readers.items()}
 _COLOUR = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
+_LOW_COVERAGE = re.compile(
+    r"Required test coverage of \S+ not reached|Coverage failure: total of"  # pytest-cov, coverage.py
+    r"|coverage threshold for .* not met|Coverage for .* does not meet"  # Jest; c8, nyc, Vitest
+    r"|coverage does not meet threshold"  # node --test
+)
 _MAX_LINE_LENGTH = 500
+
+
+def ask_for_counts(command: tuple[str, ...]) -> tuple[str, ...]:
+    """Return ``command`` with the option that its program needs to print the numbers of tests."""
+    reader = _READERS.get(name_program(command[0]))
+    return reader.ask_for_counts(command) if reader else command
+
+
+def shorten_output(output: str, command: Sequence[str]) -> str:
+    """Return the output of a command that ``ask_for_counts`` has changed, without the lines that this added."""
+    return _READERS[name_program(command[0])].shorten_output(output)
 
 
 def read_test_output(
@@ -33,7 +49,11 @@ def read_test_output(
     # A test can print a summary before the real one, or at exit after it. So of several, none is believed.
     counts = summaries[0] if len(summaries) == 1 else None
     has_passed = counts is not None and counts.passed > 0 and counts.failed == 0
-    return RunReport(counts, () if has_passed else tuple(dict.fromkeys(failing)))
+    return RunReport(
+        counts,
+        () if has_passed else tuple(dict.fromkeys(failing)),
+        misses_coverage=bool(_LOW_COVERAGE.search(text)),
+    )
 
 
 def add_reports(reports: Sequence[RunReport]) -> RunReport:
@@ -47,4 +67,8 @@ def add_reports(reports: Sequence[RunReport]) -> RunReport:
     failing = tuple(dict.fromkeys(name for report in reports for name in report.failing))
     # A command without numbers may be a linter, but it may also have run the only tests.
     is_known = total.passed + total.failed > 0 or 0 < len(known) == len(reports)
-    return RunReport(total if is_known else None, failing)
+    return RunReport(
+        total if is_known else None,
+        failing,
+        misses_coverage=any(report.misses_coverage for report in reports[-1:]),
+    )

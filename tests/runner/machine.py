@@ -63,7 +63,8 @@ class RunnerMachine:
     async def run_once(self, agent, test="true", issue=None, **limits):
         """Work as ``ecos run --once`` does, with shell scripts as agent and test, and return how each attempt ended."""
         await self.lab.stage.rest()
-        self.configure(command=("sh", "-c", agent), test=(("sh", "-c", test),))
+        test_command = ("sh", "-c", test) if isinstance(test, str) else test
+        self.configure(command=("sh", "-c", agent), test=(test_command,))
         events = self.events = []
         request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.ProfileLimits(**limits))
         await AgentRunner(replace(self.parts, report=events.append), request, once=True).run()

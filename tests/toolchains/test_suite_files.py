@@ -45,6 +45,9 @@ def build_manifest(**scripts: str) -> str:
             "TEST",
             "src/a.spec.tsx test.js test/helper.js src/__snapshots__/a.snap src/test/java/A.java A.Tests/B.cs",
         ),
+        ("TEST", "fixtures/a.json a/test-fixtures/a.json internal/testutil/a.go testutils.py"),
+        ("NEITHER", "shop/fixtures/countries.json"),
+        ("CODE", "snapshots/store.go"),
         ("CONFIGURATION", "a/conftest.py pytest.ini jest.config.ts .mocharc.yml __mocks__/fs.js"),
         (
             "CODE",
@@ -237,3 +240,34 @@ def test_written_toml_has_the_same_values() -> None:
     text = (Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8")
     document = tomllib.loads('"é.b" = [2020-01-01T10:00:00Z, inf, "\\u007f😀", {}]\n' + text)
     assert tomllib.loads(format_toml(document)) == document
+
+
+def test_new_choice_of_compiled_files_may_leave_tests_out() -> None:
+    path = "tsconfig.json"
+    files = {"package.json": build_manifest(test="tsc && node --test dist"), path: "{}"}
+    assert plan("npm test", files, {path: '{"exclude": ["a.test.ts"]}'}).untold_files == (path,)
+    assert not plan("npm test", files, {path: '{"compilerOptions": {}}'}).untold_files
+
+
+@pytest.mark.parametrize(
+    ("build", "is_extended"),
+    [
+        ("tsc a.ts new.ts b.ts", True),
+        ("tsc a.ts b.ts && cp -r data dist/", True),
+        ("tsc a.ts b.ts && cp a b || true", False),
+        ("tsc a.ts b.ts && cp new.ts tests/a.ts", False),
+        ("tsc a.ts b.ts new.ts; true", False),
+        ("tsc a.ts new.ts", False),
+        ("tsc a.ts b.ts --noCheck", False),
+        ("-tsc a.ts b.ts new.ts", False),
+    ],
+)
+def test_only_new_sources_and_copies_extend_a_build(build: str, is_extended: bool) -> None:
+    manifest = build_manifest(pretest="npm run build", build="%s", test="jest")
+    for command, path, template in (
+        ("npm test", "package.json", manifest),
+        ("make test", "Makefile", "test: build\n\tjest\nbuild:\n\t%s\n"),
+    ):
+        edits = {path: template % build, "new.ts": ""}
+        suite = plan(command, {path: template % "tsc a.ts b.ts"}, edits)
+        assert (suite.changed_files, suite.only_extends_build) == ((path,), is_extended)

@@ -32,7 +32,7 @@ from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import shell_join
-from bot.toolchains.run_reports import add_reports, read_test_output
+from bot.toolchains.run_reports import add_reports, ask_for_counts, read_test_output, shorten_output
 from bot.toolchains.suites.conventions import RunReport
 from bot.toolchains.toolchain import Command
 
@@ -158,11 +158,17 @@ async def run_tests(job: LaunchJob) -> ProgramEnding:
     tail = ""
     for command in job.profile.test_commands_for(job.repository):
         output = SuiteOutput()
-        ending = await run_commands(job, "the test command", (command,), output)
+        counting_command = ask_for_counts(command)
+        ending = await run_commands(job, "the test command", (counting_command,), output)
         text = await asyncio.to_thread(output.read_text, job)
         report = await asyncio.to_thread(
             read_test_output, text, command, is_complete=output.is_complete
         )
+        if counting_command != command:
+            text = await asyncio.to_thread(shorten_output, text, command)
+            ending = replace(
+                ending, command=command, output=text[-TAIL_CHARACTERS:] or ending.output
+            )
         tail = (tail + text)[-TAIL_CHARACTERS:]
         reports.append(report)
         if (

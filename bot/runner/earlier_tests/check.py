@@ -8,6 +8,7 @@ from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.commit_tests import SuiteRun
 from bot.runner.earlier_tests.tree import build_earlier_commit, read_earlier_suite
 from bot.runner.git.program import Git
+from bot.toolchains.earlier_suite.plan import EarlierSuite
 from bot.toolchains.suites.conventions import RunReport
 from bot.toolchains.toolchain import Command
 
@@ -43,7 +44,10 @@ class EarlierTestsChecker:
             check = EarlierTestsCheck(EarlierTestsOutcome.TURNED_OFF)
         else:
             earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
-            check = await self._try_tests(before, earlier_commit)
+            run = await self.run_suite(earlier_commit)
+            check = self._excuse_failure(run, suite, own_report) or _describe_run(run)
+            if check.outcome is EarlierTestsOutcome.FAIL:
+                check = await self._confirm_failure(check, before, earlier_commit)
         changed_files = suite.changed_files
         if suite.untold_files and has_passed(check):
             check = replace(check, outcome=EarlierTestsOutcome.CANNOT_TELL)
@@ -52,15 +56,38 @@ class EarlierTestsChecker:
             check,
             changed_files=tuple(changed_files),
             after=get_counts(own_report),
+            ignored_failures=own_report.failing,
             had_no_test=own_report.had_no_test,
             adds_no_test=suite.changes_code and not suite.adds_test,
         )
 
-    async def _try_tests(self, before: str, earlier_commit: str) -> EarlierTestsCheck:
-        """Run the tests of ``earlier_commit``. Only a failure that is new and that happens twice counts."""
-        first = _describe_run(await self.run_suite(earlier_commit))
-        if first.outcome is not EarlierTestsOutcome.FAIL:
-            return first
+    def _excuse_failure(
+        self, run: SuiteRun | None, suite: EarlierSuite, own_report: RunReport
+    ) -> EarlierTestsCheck | None:
+        """Return the result of a ``run`` in which no test failed, but the coverage or the build of new code."""
+        if run is None or run.failure is None or not run.is_complete:
+            return None
+        counts = get_counts(run.report)
+        if run.report.failing or (counts and counts.failed):
+            return None
+        if run.report.misses_coverage and not suite.may_lower_coverage:
+            # The failure ends the run, so tests of a later step have not been tried.
+            may_have_later_tests = (
+                run.failure.ending.command != self.commands[-1]
+                or own_report.counts is None
+                or suite.changes_started_file
+            )
+            if counts is None or may_have_later_tests:
+                return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+            return EarlierTestsCheck(EarlierTestsOutcome.PASS, before=counts)
+        if suite.only_extends_build:
+            return EarlierTestsCheck(EarlierTestsOutcome.CANNOT_TELL)
+        return None
+
+    async def _confirm_failure(
+        self, first: EarlierTestsCheck, before: str, earlier_commit: str
+    ) -> EarlierTestsCheck:
+        """Run the tests of ``earlier_commit`` again. Only a failure that is new and that happens twice counts."""
         second = _describe_run(await self.run_suite(earlier_commit))
         if has_passed(second):
             return second

@@ -42,6 +42,7 @@ class WorkChecker:
             return EarlierTestsCheck(
                 EarlierTestsOutcome.COULD_NOT_RUN,
                 after=get_counts(self._own_report),
+                ignored_failures=self._own_report.failing,
                 had_no_test=self._own_report.had_no_test,
             )
         for weakening in self._job.weakening_commits:
@@ -59,15 +60,15 @@ class WorkChecker:
         ]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
-        if self._job.turn and has_passed(check) and not self._job.weakening_commits:
+        if (self._job.turn or self._job.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
         return replace(check, before=await self._count_tests_before(start, check))
 
     async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
-        """Let a repair's ``check`` fail if it breaks a test that the branch had weakened while it still passed."""
-        if not await read_diff(self._checker.git, start, self._commit):
-            return check
+        """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
         base = self._runs.target.base.commit
+        if start == base or not await read_diff(self._checker.git, start, self._commit):
+            return check
         now = await self._checker.check(base, self._commit, self._own_report)
         if now.outcome is not EarlierTestsOutcome.FAIL:
             return check

@@ -20,9 +20,10 @@ _CONFIGURATION = _compile_patterns(
     pattern for suite in SUITES for pattern in suite.configuration_patterns
 )
 _CERTAIN_FOLDER = re.compile(
-    r"__(?:tests|snapshots|fixtures)__|test[-_]?data|(?:.+[-_.](?:unit)?)?tests"
+    r"__(?:tests|snapshots|fixtures)__|test[-_]?(?:data|fixtures|utils?|helpers?)|(?:.+[-_.](?:unit)?)?tests"
 )
 _TOP_FOLDERS = ("spec", "specs", "testing", "e2e", "cypress")
+_TOP_DATA_FOLDERS = ("fixtures", "golden", "goldens", "snapshots")
 
 
 class Layout:
@@ -47,7 +48,12 @@ class Layout:
             return FileRole.TEST if is_data else FileRole.NEITHER
         if _TEST_FILE.fullmatch(path) or any(map(self._is_test_folder, folders)):
             return FileRole.TEST
-        return FileRole.CODE if path.endswith(SOURCE_SUFFIXES) else FileRole.NEITHER
+        if path.endswith(SOURCE_SUFFIXES):
+            return FileRole.CODE
+        return FileRole.TEST if any(map(self._is_data_folder, folders)) else FileRole.NEITHER
+
+    def _is_data_folder(self, folder: PurePosixPath) -> bool:
+        return folder.name.lower() in _TOP_DATA_FOLDERS and self._is_at_top(folder)
 
     def _is_test_folder(self, folder: PurePosixPath) -> bool:
         name = folder.name.lower()

@@ -5,14 +5,16 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from bot.toolchains.earlier_suite.build_changes import is_build_extended
 from bot.toolchains.earlier_suite.layout import SOURCE_SUFFIXES, Layout
 from bot.toolchains.earlier_suite.trace import trace_commands
-from bot.toolchains.suites.calls import Call, ManifestScript, Step, UsedFiles
+from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles
 from bot.toolchains.suites.change import Change, FileRole
 from bot.toolchains.table import SUITES
 
 _SUITE_ROLES = (FileRole.TEST, FileRole.CONFIGURATION, FileRole.COMMAND)
 _TEST_LINE = re.compile(r"assert|expect\(|>>>|test\]|func Test|def test")
+_COVERAGE_WORD = re.compile(r"\b(?:cov|c8|nyc)|coverage|fail.under", re.IGNORECASE)
 _MIXED_FILES = {name: restore for suite in SUITES for name, restore in suite.mixed_files.items()}
 
 
@@ -33,6 +35,12 @@ class EarlierSuite:
     changes_code: bool
     adds_test: bool
     """Whether a file that may hold tests has a new line."""
+    only_extends_build: bool
+    """Whether scripts have changed, but only to build more. The earlier ones may fail to build the new code."""
+    may_lower_coverage: bool
+    """Whether a changed setting or script is about coverage."""
+    changes_started_file: bool
+    """Whether a changed file runs as a program, which it may not do once an earlier step has failed."""
 
     @property
     def untold_files(self) -> tuple[str, ...]:
@@ -72,6 +80,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
         }
     suite_files = [path for path, role in roles.items() if role in _SUITE_ROLES]
     whole_files = [path for path in suite_files if path not in edits]
+    settings = [path for path in suite_files if roles[path] is not FileRole.TEST]
     return EarlierSuite(
         roles=roles,
         changed_files=tuple(
@@ -84,6 +93,12 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
         edits=edits,
         changes_code=changes_code,
         adds_test=adds_test,
+        only_extends_build=bool(settings)
+        and all(is_build_extended(path, change, edits.get(path)) for path in settings),
+        may_lower_coverage=any(_mentions_coverage(path, change) for path in settings),
+        changes_started_file=any(
+            isinstance(step, StartedFile) and step.path in suite_files for step in steps
+        ),
     )
 
 
@@ -144,6 +159,11 @@ def _restore_settings(
         not text.strip() and path not in change.before.paths
     )
     return FileRole.CONFIGURATION, None if is_whole_file else content
+
+
+def _mentions_coverage(path: str, change: Change) -> bool:
+    texts = (path, change.before.read_text(path), change.after.read_text(path))
+    return any(map(_COVERAGE_WORD.search, texts))
 
 
 def _adds_test(change: Change, roles: Mapping[str, FileRole]) -> bool:

@@ -57,6 +57,7 @@ _SETUP_OPTIONS = (
     "--env-file",
 )
 _SETUP_SETTING = re.compile(r"""\b(?:setupFiles\w*|globalSetup|require)["']?: *(\[[^\]]*|.*)""")
+_COMPILED_FILES = re.compile(r'"(?:include|exclude|files)":\[[^\]]*')
 _SETTINGS_FILE = re.compile(r"package\.json|(?:jest|vitest|vite)\.config\.\w+|\.mocharc\.\w+")
 
 
@@ -120,7 +121,7 @@ def _follow_manager(call: Call, files: CommitFiles) -> Iterator[Step]:
         yield from _follow_scripts(manifest, names, files)
     # `yarn jest` and `pnpm exec vitest` start a program, and no script.
     for position, word in enumerate(call.words):
-        if word in (*_TEST_PROGRAMS, "node", "tsx"):
+        if word in (*_TEST_PROGRAMS, "node", "tsx", "tsc"):
             yield call.skip_words(position)
 
 
@@ -185,11 +186,13 @@ def _use_setup_files(call: Call, names: Iterable[str]) -> Iterator[Step]:
 
 
 def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Call]) -> FileRole:
+    programs = {name_program(call.words[0]) for call in calls if call.words}
+    if role is FileRole.NEITHER and "tsc" in programs and _changes_compiled_files(path, change):
+        return FileRole.UNTOLD
     if not path.endswith(_SUFFIXES):
         return role
     if role is FileRole.TEST and _is_product_module(path, change):
         role = FileRole.CODE
-    programs = {name_program(call.words[0]) for call in calls if call.words}
     if (
         role is FileRole.CODE
         and "vitest" in programs
@@ -205,12 +208,23 @@ def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Ca
     return role
 
 
+def _changes_compiled_files(path: str, change: Change) -> bool:
+    """Return whether ``path`` gives TypeScript another choice of files, which may leave tests out."""
+    if not fnmatchcase(posixpath.basename(path), "tsconfig*.json"):
+        return False
+    earlier, new = (
+        _COMPILED_FILES.findall("".join(files.read_text(path).split()))
+        for files in (change.before, change.after)
+    )
+    return earlier != new
+
+
 def _is_product_module(path: str, change: Change) -> bool:
     """Return whether a module is only named like a test, as ``src/commands/test.js`` is."""
     folder, name = posixpath.split(path)
     if not folder or re.search("test|spec|check|e2e|cypress|__", folder.lower()):
         return False
-    if re.search(r"\.(?:test|spec|cy)\.|util|helper|setup", name):
+    if re.search(r"\.(?:test|spec|cy)\.|util|helper|setup", name.lower()):
         return False
     files = change.before if path in change.before.paths else change.after
     return not re.search(
@@ -224,7 +238,17 @@ NODE_SUITE = SuiteConventions(
     source_suffixes=(*_SUFFIXES, ".vue", ".svelte"),
     test_patterns=tuple(
         stem + suffix
-        for stem in ("*.test", "*.spec", "*.cy", "*-test", "*_test", "test-*", "test")
+        for stem in (
+            "*.test",
+            "*.spec",
+            "*.cy",
+            "*-test",
+            "*_test",
+            "test-*",
+            "test",
+            "testUtils",
+            "testHelpers",
+        )
         for suffix in _SUFFIXES
     ),
     configuration_patterns=(

@@ -168,7 +168,7 @@ def _is_product_module(path: str, text: str, change: Change) -> bool:
     folder, name = posixpath.split(path)
     if re.search(r"(?:^|[/_.-])(?:test|spec|e2e)", folder.lower()):
         return False
-    if name.startswith(("test_", "tests.")) or name.endswith("_test.py"):
+    if name.startswith(("test_", "tests.", "testutil", "testhelper")) or name.endswith("_test.py"):
         return f"{folder}/__init__.py" in change.before.paths and not _TEST_CONTENT.search(text)
     return bool(folder) and name.startswith("test") and "def test" not in text
 
@@ -184,7 +184,7 @@ def _runs_doctests(files: CommitFiles, calls: Collection[Call]) -> bool:
 
 PYTHON_SUITE = SuiteConventions(
     source_suffixes=(".py", ".pyx"),
-    test_patterns=("test_*.py", "*_test.py", "tests.py"),
+    test_patterns=("test_*.py", "*_test.py", "tests.py", "testutil*.py", "testhelper*.py"),
     configuration_patterns=(
         *("conftest.py", "pytest.ini", ".pytest.ini", "pytest.toml", ".pytest.toml", ".coveragerc"),
         *("tox.toml", "toxfile.py", "noxfile.py", "sitecustomize.py", "usercustomize.py"),

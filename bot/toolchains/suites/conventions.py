@@ -25,6 +25,8 @@ class RunReport:
     """It is ``None`` if the output does not say, or says it in more than one way."""
     failing: tuple[str, ...] = ()
     """The names of the failed tests, as the repository's code printed them."""
+    misses_coverage: bool = False
+    """Whether the tests cover less of the code than the project demands."""
 
     @property
     def had_no_test(self) -> bool:
@@ -41,6 +43,10 @@ class OutputReader:
     failure_pattern: str
     """A regular expression for lines. The group that matches is the name of a failed test."""
     needs_whole_output: bool = False
+    ask_for_counts: Callable[[tuple[str, ...]], tuple[str, ...]] = tuple
+    """Returns a command of this program with the option that it needs to print numbers."""
+    shorten_output: Callable[[str], str] = str
+    """Removes what that option adds to the output."""
 
 
 CallFollower = Callable[[Call, CommitFiles], Iterable[Step]]

@@ -51,6 +51,7 @@ STORIES = {
         ("no-reviewer", commit()),
         ("adds-no-test", commit(adds_no_test=True)),
         ("tests-hold", commit(before=ONE, after=SuiteCounts(1, skipped=1))),
+        ("tests-hold", commit("pass", changed_files=("a",), before=ONE, after=SuiteCounts(1, 1))),
         ("tests-hold", commit("fail"), commit("pass", restored_commits=("0",))),
         ("tests-hold", commit("pass", before=TWO, after=ONE), commit(after=TWO)),
         ("tests-hold", commit(had_no_test=True), commit()),

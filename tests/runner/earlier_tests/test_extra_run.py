@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.record.proof import SuiteCounts
 from bot.text.agent_reports import find_reason_for_changed_tests
@@ -190,3 +191,40 @@ async def test_reason_of_a_failed_attempt_stays_with_its_work(machine):
 )
 def test_reason_is_read_from_its_paragraph_of_the_summary(summary, reason):
     assert find_reason_for_changed_tests(summary) == reason
+
+
+LOW_COVERAGE = "FAIL Required test coverage of 100% not reached. Total coverage: 90.00%"
+
+
+@long
+@pytest.mark.parametrize(
+    ("message", "files", "outcome"),
+    [
+        (LOW_COVERAGE, {}, "pass"),
+        (LOW_COVERAGE, {".coveragerc": "[report]\nfail_under = 1\n"}, "fail"),
+        (LOW_COVERAGE, write_project(price=1, tax=3, fee=3), "fail"),
+        ("The smoke test has failed", {}, "fail"),
+    ],
+)
+async def test_earlier_tests_need_not_cover_new_code(machine, message, files, outcome):
+    test = f"{UNITTEST}; {ONLY_EARLIER} ! echo '{message}'"
+
+    assert (await publish(machine, EXTENDED | files, test)).outcome == outcome
+
+
+@long
+async def test_ignored_failure_is_found_without_counts(machine):
+    await publish(machine, write_tests(price=1, tax=2, fee=3), f"{UNITTEST}; {UNITTEST} || true")
+
+    verdict = judge_issue([JudgedCommit(1, "", read_last_proof(machine))])
+    assert verdict.reasons[0].cause == "failures-ignored"
+
+
+@long
+@pytest.mark.parametrize(("addition", "outcome"), [("b.sh", "cannot-tell"), ("|| true", "fail")])
+async def test_old_build_that_lacks_a_new_source_is_no_weakening(machine, addition, outcome):
+    makefile = "test:\n\tcat a.sh %s main.sh | sh\n"
+    push_to_base(machine, {"Makefile": makefile % "", "a.sh": "\n", "main.sh": "true\n"})
+    files = {"Makefile": makefile % addition, "b.sh": "pay() { true; }\n", "main.sh": "pay\n"}
+
+    assert (await publish(machine, files, "make test")).outcome == outcome

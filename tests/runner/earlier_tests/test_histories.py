@@ -183,3 +183,19 @@ async def test_failing_base_does_not_excuse_a_test_that_the_branch_had_mended(ma
     check = await repair(machine, write_project(price=1, tax=3))
 
     assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
+
+
+@long
+async def test_issue_that_breaks_a_test_which_another_had_loosened_is_flagged(machine):
+    second = await join_two_issues(
+        machine, write_tests(price=1, tax="shop.tax"), write_code(price=1, tax=3)
+    )
+
+    assert name_failures(read_last_proof(machine, second).earlier_tests) == ["test_tax"]
+
+
+@long
+async def test_known_weakening_does_not_hide_that_a_repair_breaks_a_loosened_test(machine):
+    await publish(machine, write_code(price=5, tax=2) | write_tests(price=5, tax="shop.tax"))
+
+    assert name_failures(await repair(machine, write_code(price=5, tax=3))) == ["test_tax"]

@@ -5,8 +5,15 @@ from dataclasses import dataclass
 
 import pytest
 
+from bot.record.proof import SuiteCounts
 from tests.choice import mark_long_except
-from tests.runner.earlier_tests.harness import PYTHON, publish, push_to_base
+from tests.runner.earlier_tests.harness import (
+    PYTHON,
+    publish,
+    push_to_base,
+    read_last_proof,
+    script_agent,
+)
 from tests.toolchains.kits.kit import require_client
 
 pytestmark = pytest.mark.anyio
@@ -188,3 +195,22 @@ async def test_deleting_all_tests_is_visible_although_they_would_pass(machine, t
     check = await publish(machine, {project.test_file: None}, project.command)
 
     assert (check.outcome, check.had_no_test) == ("pass", True)
+
+
+@pytest.mark.long
+async def test_go_is_counted_and_its_agent_reads_only_failures(machine, tmp_path):
+    project = start_project(machine, "go")
+    noise = 'for i := 0; i < 2000; i++ { t.Log("chatter") }'
+    push_to_base(machine, project.write_tests(Tax=project.tax, Loud=noise))
+    first = script_agent(project.write_tests(Tax='t.Error("wrong tax")', Loud=noise))
+    second = script_agent(project.write_tests(Tax="t.Skip()", Loud=noise))
+    prompt = tmp_path / "prompt"
+    agent = f"cat > {prompt}; if [ $ECOS_ATTEMPT = 1 ]; then {first}; else {second}; fi"
+
+    endings = await machine.run_once(agent, ("go", "test", "./..."))
+
+    assert endings == ["tests-failed", "pull-request"]
+    check = read_last_proof(machine).earlier_tests
+    assert (check.before, check.after) == (SuiteCounts(2), SuiteCounts(1, skipped=1))
+    assert "wrong tax" in prompt.read_text()
+    assert "chatter" not in prompt.read_text()

@@ -153,7 +153,7 @@ def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
         causes.append(VerdictCause.NO_TEST_COMMAND)
     if last.check and last.check.had_no_test:
         causes.append(VerdictCause.HAD_NO_TEST)
-    if last.check and last.check.after and last.check.after.failed:
+    if last.check and _ignores_failures(last.check):
         causes.append(VerdictCause.FAILURES_IGNORED)
     if last.only_in_workspace:
         causes.append(VerdictCause.ONLY_IN_WORKSPACE)
@@ -191,13 +191,15 @@ def _judge_earlier_tests(row: JudgedCommit, last: JudgedCommit) -> VerdictCause 
     return None if row.check.outcome in _KNOWN_OUTCOMES else VerdictCause.EARLIER_TESTS_UNKNOWN
 
 
+def _ignores_failures(check: EarlierTestsCheck) -> bool:
+    return bool(check.ignored_failures or (check.after and check.after.failed))
+
+
 def _runs_fewer_tests(check: EarlierTestsCheck, later: EarlierTestsCheck) -> bool:
     """Return whether ``later`` ran fewer tests than there were before the commit of ``check``."""
     after = SuiteCounts(passed=0) if later.had_no_test else later.after
     if check.before and after:
-        # A new test that is skipped on this system takes nothing away.
-        skips_more = bool(check.changed_files) and after.skipped > check.before.skipped
-        return after.passed < check.before.passed or skips_more
+        return after.passed < check.before.passed
     return later.had_no_test and check.outcome is EarlierTestsOutcome.PASS
 
 

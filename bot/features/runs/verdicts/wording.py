@@ -79,6 +79,8 @@ def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iter
         return
     if check.after:
         yield _word_counts(check.before, check.after, language)
+    if check.ignored_failures:
+        yield Remark(str(say.failed_tests()), check.ignored_failures)
     if check.outcome is EarlierTestsOutcome.PASS:
         yield Remark(str(say.earlier_tests_pass()), check.changed_files)
     if check.restored_commits:
