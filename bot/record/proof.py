@@ -124,6 +124,8 @@ class ModelReview:
     seconds: float = 0
     dollars: float | None = None
     """The cost of all rounds, if it is known."""
+    had_round: bool = False
+    """Whether the author was given its round to mend or to object."""
 
 
 @dataclass(frozen=True, slots=True)

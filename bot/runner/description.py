@@ -320,7 +320,11 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
     language = Language(job.language)
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
     caveat = word_test_caveat(list_test_reasons(commits), language)
-    passed = texts.tests_passed_but(caveat=caveat) if caveat else texts.tests_passed()
+    passed = (
+        texts.tests_passed_but(commit=report.commit[:7], caveat=caveat)
+        if caveat
+        else texts.tests_passed()
+    )
     review = render_remarks(word_review(commits[-1].review, language), length)
     return _join_blocks(
         render_report_marker(job, report),

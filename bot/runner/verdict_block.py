@@ -35,7 +35,7 @@ def render_verdict_block(
         _cut_between_lines("\n".join(rows), length),
     ]
     if verdict.result is Verdict.NOTHING_FOUND:
-        blocks.append(str(texts.verdict_scope()))
+        blocks.append(str(texts.verdict_scope(issue=issue)))
     text = "\n\n".join(blocks)
     return f"{_render_opening_mark(issue)}\n\n{text}\n\n{render_agent_mark(hash_text(text))}"
 

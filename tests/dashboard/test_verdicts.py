@@ -10,6 +10,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
+from bot.features.awareness.needs import describe_entry
 from bot.features.checks.review import describe_review
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs import arguments as runs
@@ -28,6 +29,7 @@ from bot.record.proof import (
 from bot.runner.description import Report, add_issue_section, render_section_marker, update_verdicts
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
+from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.features.runs.joint_harness import API
 from tests.features.runs.plan_review_harness import PlanHarness
@@ -252,3 +254,24 @@ def test_clean_merges_of_the_base_outdate_no_review():
     assert night.list_verdicts() == ["nothing found"]
     assert not night.describe().is_outdated
     assert night.take() is None
+
+
+def test_request_for_a_review_counts_the_issues_that_are_worth_a_look():
+    night = Night()
+    night.push(SOUND)
+    night.add(API)
+    night.push(WEAKENED)
+
+    [entry] = [entry for entry in read_needs(night) if entry.pulls]
+    assert "(1 issue worth a look)" in describe_entry(entry, view(night))
+    assert "1 issue worth a look" in Visitor(night, "anna").html("/")
+
+
+def test_description_says_which_issue_and_commit_each_result_is_about():
+    night = Night()
+    night.push(SOUND)
+    night.add(API)
+    commit = night.push(WEAKENED)
+
+    assert f"for issue {night.id(night.issues[0]).number}." in night.description
+    assert f"passed on commit {commit[:7]}, but" in night.description

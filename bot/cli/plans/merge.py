@@ -194,15 +194,16 @@ def _offer_to_enable_merging(
 
     Raises UserMistake if merging stays off.
     """
-    if not (may_ask and merge_list.is_laptop):
+    if not merge_list.is_laptop:
         raise UserMistake(MERGING_OFF_MESSAGE)
     file = read_settings(environment, complete=False).policy_file
-    print_safe_text(MERGING_OFF_NOTICE, err=True)
+    if may_ask:
+        print_safe_text(MERGING_OFF_NOTICE, err=True)
     if file is None:
         raise UserMistake(MERGING_OFF_MESSAGE)
     file = file.resolve()
-    if not click.confirm(f"Set `merge: true` in {file}?", err=True):
-        raise UserMistake(MERGING_OFF_MESSAGE)
+    if not (may_ask and click.confirm(f"Set `merge: true` in {file}?", err=True)):
+        raise UserMistake(f"{MERGING_OFF_MESSAGE} Yours is {file}")
     turn_on_merging(file)
     for _ in range(MAX_POLICY_POLLS):
         if call_as_operator(

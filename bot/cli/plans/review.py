@@ -159,7 +159,7 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
         and head_tested
         and any(tested and tested.siblings != head_tested.siblings for tested in shown)
     ):
-        yield f"  The head {pull.head[:SHORT_SHA_LENGTH]} has passed the tests since."
+        yield f"  The test command last ran on the head {pull.head[:SHORT_SHA_LENGTH]}."
         yield from _describe_test_conditions(head_tested)
 
 

@@ -33,6 +33,7 @@ from bot.features.awareness.needs import (
     select_brief_entries,
 )
 from bot.features.awareness.ranking import list_need_signals, list_signals, select_brief_lines
+from bot.features.awareness.reviews import count_doubtful_issues
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.merging.texts import describe_stage
@@ -169,13 +170,18 @@ def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> PageData:
     pulls_in_plans = {pull for entry in entries for pull in entry.pulls}
     shown_pulls = pulls[:MAX_ROWS_PER_GROUP]
     rows = [
-        row | {"in_plan": pull in pulls_in_plans}
+        row
+        | {
+            "in_plan": pull in pulls_in_plans,
+            "worth_a_look": count_doubtful_issues([pull], viewer.audience),
+        }
         for pull, row in zip(shown_pulls, _build_review_rows(shown_pulls, viewer), strict=True)
     ]
     plans = [
         {
             "item": viewer.describe_item(entry.item),
             "pull_requests": len(entry.pulls),
+            "worth_a_look": count_doubtful_issues(entry.pulls, viewer.audience),
             "is_being_merged": False,
         }
         for entry in entries
@@ -274,6 +280,7 @@ def _list_plans_to_review(
         {
             "item": plan.viewer.describe_item(plan.master),
             "pull_requests": len(pulls),
+            "worth_a_look": count_doubtful_issues(pulls, plan.audience),
             "is_being_merged": pulls <= _find_pulls_being_merged(plan),
         }
         for plan, pulls in pulls_by_plan.items()

@@ -20,6 +20,7 @@ from bot.features.awareness.ranking import (
     render_signal,
 )
 from bot.features.awareness.reviews import (
+    count_doubtful_issues,
     count_unfinished_issues,
     find_pulls_awaiting_review,
     group_by_reviewed_item,
@@ -307,6 +308,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
             name=str(audience.render_short_name(entry.item)),
             pulls=_name_items(entry.pulls, audience, language),
             unfinished=entry.unfinished_count,
+            doubtful=count_doubtful_issues(entry.pulls, audience),
             address=Markdown(entry.review_url),
         )
     elif entry.rule is Wait.REVIEW:
@@ -355,7 +357,8 @@ def _describe_review(
     merge = find_merge_request(pull, audience.state)
     if merge is None:
         approved = bool(get_repair_state(pull, audience.state).approvers)
-        return texts.review(item=item, approved=approved, address=address)
+        doubtful = count_doubtful_issues([pull], audience)
+        return texts.review(item=item, approved=approved, doubtful=doubtful, address=address)
     request, pinned = merge
     stage_text = describe_stage(pinned, audience, language)
     return texts.merge(

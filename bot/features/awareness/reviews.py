@@ -9,8 +9,12 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.pulls import find_pull_cause
+from bot.features.runs.verdicts.rule import Verdict, judge_issue
+from bot.features.runs.verdicts.stored import list_judged_commits
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -23,6 +27,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress, find_contained_work
+from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 MAX_PULLS_IN_MERGE_ORDER = 50
@@ -142,3 +147,15 @@ def count_unfinished_issues(plan: IssueId, work: WorkModel) -> int:
         for item in find_contained_work(plan, work)
         if is_open_issue_in_served_repo(item, state) and not compute_progress(item, work).items
     )
+
+
+def count_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> int:
+    """Count the issues of ``pulls`` whose verdict is "worth a look"."""
+    state = audience.state
+    verdicts = (
+        judge_issue(list_judged_commits(issue, pull, state, audience.words)).verdict
+        for pull in pulls
+        for issue in list_issues_worked_on(pull, state, with_inferred=True)
+        if issue in RUNNER_DELIVERIES.of(state) and audience.can_see_item(issue)
+    )
+    return sum(verdict is Verdict.WORTH_A_LOOK for verdict in verdicts)

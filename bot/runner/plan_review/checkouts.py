@@ -5,8 +5,9 @@ from pathlib import Path
 
 from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.record.readings import InputFile, ReadingCheckout, ReadingJob
-from bot.runner.earlier_tests.tree import read_entries, replace_entries
+from bot.runner.earlier_tests.tree import replace_entries
 from bot.runner.git.diff import read_diff
+from bot.runner.git.tree_entries import read_entries
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_review.prompt import PLAN_FILE
 from bot.runner.reading.scratch import ScratchFolder

@@ -75,7 +75,11 @@ class WorkReviewer:
             await self._review_and_save(job, saved, tree)
         objection = saved.answered.objection if saved.answered else ""
         return saved.newest and frozen.replace(
-            saved.newest, objection=objection, seconds=saved.seconds, dollars=saved.dollars or None
+            saved.newest,
+            objection=objection,
+            had_round=saved.answered is not None,
+            seconds=saved.seconds,
+            dollars=saved.dollars or None,
         )
 
     def _read_reviews(self) -> SavedReviews:

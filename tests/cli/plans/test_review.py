@@ -21,9 +21,14 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
     assert [pull["item"]["name"] for pull in answer["review"]["pull_requests"]] == ["WAZAA#60"]
     assert ecos("plan", harness.plan).out == (
         f"{answer['message']}\n\n"
+        "Not checked:\n"
+        f"  {harness.issue} A part, in WAZAA#60\n"
+        "    ecos has no record of how this work was tested. A person or an older runner may have pushed it.\n\n"
         "WAZAA#60 Fix, by coder\n"
         "  Checks: none has finished\n"
-        f"  {harness.issue} A part\n\n"
+        f"  {harness.issue} A part\n"
+        "    Verdict: not checked (see above)\n"
+        "    Criterion: A part\n\n"
         "Still missing:\n"
         f"  {later} A part: blocked (waits for {harness.issue})\n"
     )

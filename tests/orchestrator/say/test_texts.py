@@ -77,6 +77,7 @@ STRINGS = {
     "ReadingBooked.profile": "that of a registered agent",
     "ReviewBooked.profile": "that of a registered agent",
     "ReviewerLimitsDeclared.profile": "that of a registered agent",
+    "ReviewerLimitsDeclared.declared": "the names of limits, from a fixed list",
     "ReviewCharged.profile": "that of a registered agent",
     "DraftAsked.agent": "the name of a profile, which the operator chose",
     "BaseTried.profile": "that of a registered agent",

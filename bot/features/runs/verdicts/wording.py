@@ -7,6 +7,7 @@ from bot.features.runs.verdicts.rule import (
     Verdict,
     VerdictCause,
     VerdictReason,
+    has_objections,
     list_answers,
     list_unsettled_answers,
 )
@@ -157,6 +158,8 @@ def _word_objections(review: ModelReview, language: Language) -> Iterator[Remark
     yield from _word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
     if review.objection:
         yield Remark(str(say.objection()), quote=review.objection)
+    elif review.had_round and has_objections(review):
+        yield Remark(str(say.had_round()))
 
 
 def _word_answers(answers: Iterable[CriterionAnswer], language: Language) -> Iterator[Remark]:
