@@ -144,6 +144,12 @@ class CommitProof:
     """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
 
     @property
+    def ignores_failures(self) -> bool:
+        """Whether the test command succeeds, although it reports failed tests."""
+        check = self.earlier_tests
+        return bool(check and (check.ignored_failures or (check.after and check.after.failed)))
+
+    @property
     def fails_earlier_tests(self) -> bool:
         check = self.earlier_tests
         return check is not None and check.outcome is EarlierTestsOutcome.FAIL

@@ -126,6 +126,18 @@ def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsy
     assert not night.is_merge_warned()
 
 
+def test_ignored_failures_are_named_and_warned_of_until_a_repair():
+    night = Night()
+    night.push(CommitProof(replace(SOUND.earlier_tests, ignored_failures=("TestVat",))))
+
+    assert any("failed tests" in row.note for row in night.ask(ListMerge(night.plan)).warnings)
+    reason = night.read_review().pull_requests[0].issues[0].verdict.reasons[0]
+    assert reason.details[0].names == ("TestVat",)
+
+    night.repair(SOUND)
+    assert not any("failed tests" in row.note for row in night.ask(ListMerge(night.plan)).warnings)
+
+
 def test_proof_of_a_runner_that_dies_is_kept_and_is_erased_with_the_issue():
     night = Night()
     night.push(SOUND)

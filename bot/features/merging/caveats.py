@@ -12,7 +12,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.deliveries import map_weakening_commits
+from bot.state.feature_tables.deliveries import has_ignored_failures, map_weakening_commits
 from bot.state.feature_tables.repairs import (
     RepairReason,
     list_open_repair_requests,
@@ -35,6 +35,7 @@ class CaveatKind(StrEnum):
     WORK_REMOVED = "work-removed"
     SEEMS_DROPPED = "seems-dropped"
     EARLIER_TESTS_FAIL = "earlier-tests-fail"
+    FAILURES_IGNORED = "failures-ignored"
     MISSING = "missing"
     MANUAL_STEP = "manual-step"
 
@@ -58,6 +59,15 @@ def list_pulls_with_weakened_tests(pulls: Collection[IssueId], state: State) -> 
         MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL)
         for pull in pulls
         if map_weakening_commits(pull, state)
+    ]
+
+
+def list_pulls_with_ignored_failures(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
+    """Return a warning for each of ``pulls`` whose test command succeeded with failed tests."""
+    return [
+        MergeCaveat(pull, CaveatKind.FAILURES_IGNORED)
+        for pull in pulls
+        if has_ignored_failures(pull, state)
     ]
 
 

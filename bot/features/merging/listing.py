@@ -6,6 +6,7 @@ from dataclasses import field
 from bot.features.merging.caveats import (
     MergeCaveat,
     list_missing_issues,
+    list_pulls_with_ignored_failures,
     list_pulls_with_remarks,
     list_pulls_with_unread_commands,
     list_pulls_with_weakened_tests,
@@ -131,6 +132,7 @@ async def fetch_merge_listing(
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (
         *list_pulls_with_weakened_tests(pulls, state),
+        *list_pulls_with_ignored_failures(pulls, state),
         *list_unfinished_pulls(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),

@@ -25,6 +25,7 @@ class Delivery:
     proof: TextId | None = None
     """The ``CommitProof`` as JSON."""
     fails_earlier_tests: bool = False
+    ignores_failures: bool = False
     restored_commits: tuple[str, ...] = ()
     """The commits of ``pull`` whose earlier tests pass again on this one."""
     repairs_whole_pull: bool = False
@@ -71,6 +72,16 @@ def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
         for issue, delivery in rows
         if delivery.fails_earlier_tests and delivery.commit not in restored
     }
+
+
+def has_ignored_failures(pull: IssueId, state: State) -> bool:
+    """Return whether the test command ignored failed tests on the last commit of an issue in ``pull``."""
+    issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.ignores_failures}
+    return any(
+        last.ignores_failures
+        for issue in issues
+        for last in list_standing_deliveries(issue, pull, state)[-1:]
+    )
 
 
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:

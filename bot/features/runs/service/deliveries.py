@@ -50,6 +50,7 @@ def build_delivery(
         broke_off=broke_off,
         proof=proof_text.id if proof_text else None,
         fails_earlier_tests=proof is not None and proof.fails_earlier_tests,
+        ignores_failures=proof is not None and proof.ignores_failures,
         restored_commits=tuple(sorted({*restored}.intersection(known))),
         repairs_whole_pull=booking.turn and is_repair_for_whole_pull(issue, caller.state),
         starts_over=not booking.turn and issue in REMOVED_WORK.of(caller.state),

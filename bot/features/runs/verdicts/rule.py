@@ -153,8 +153,6 @@ def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
         causes.append(VerdictCause.NO_TEST_COMMAND)
     if last.check and last.check.had_no_test:
         causes.append(VerdictCause.HAD_NO_TEST)
-    if last.check and _ignores_failures(last.check):
-        causes.append(VerdictCause.FAILURES_IGNORED)
     if last.only_in_workspace:
         causes.append(VerdictCause.ONLY_IN_WORKSPACE)
     # A commit that was reported twice gives each reason once.
@@ -163,7 +161,10 @@ def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
         for row in commits
         if (cause := _judge_earlier_tests(row, last))
     }
-    return [*of_commits.values(), *map(VerdictReason, causes)]
+    reasons = [*of_commits.values(), *map(VerdictReason, causes)]
+    if last.proof and last.proof.ignores_failures:
+        reasons.append(VerdictReason(VerdictCause.FAILURES_IGNORED, last))
+    return reasons
 
 
 def list_answers(review: ModelReview, status: CriterionStatus) -> list[CriterionAnswer]:
@@ -189,10 +190,6 @@ def _judge_earlier_tests(row: JudgedCommit, last: JudgedCommit) -> VerdictCause 
     if _runs_fewer_tests(row.check, row.check) and not _has_tests_back(row.check, last.check):
         return VerdictCause.FEWER_TESTS
     return None if row.check.outcome in _KNOWN_OUTCOMES else VerdictCause.EARLIER_TESTS_UNKNOWN
-
-
-def _ignores_failures(check: EarlierTestsCheck) -> bool:
-    return bool(check.ignored_failures or (check.after and check.after.failed))
 
 
 def _runs_fewer_tests(check: EarlierTestsCheck, later: EarlierTestsCheck) -> bool:

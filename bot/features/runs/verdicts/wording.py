@@ -80,8 +80,6 @@ def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iter
         return
     if check.after:
         yield _word_counts(check.before, check.after, language)
-    if check.ignored_failures:
-        yield Remark(str(say.failed_tests()), check.ignored_failures)
     if check.outcome is EarlierTestsOutcome.PASS:
         yield Remark(str(say.earlier_tests_pass()), check.changed_files)
     if check.restored_commits:
@@ -118,6 +116,8 @@ def _word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     details: Iterable[Remark] = ()
     if check and cause in _CAUSES_WITH_FILES:
         details = _word_changed_tests(check, language)
+    elif check and check.ignored_failures and cause is VerdictCause.FAILURES_IGNORED:
+        details = [Remark(str(TEXTS[language].failed_tests()), check.ignored_failures)]
     elif review and cause is VerdictCause.REVIEWER_OBJECTS:
         details = _word_objections(review, language)
     elif review and cause is VerdictCause.REVIEWER_CANNOT_TELL:
