@@ -157,6 +157,7 @@ async def _start_dashboard(
         member=bot.member,
         preflight=bot.preflight,
         collect_live_facts=bot.runs.collect_live_facts,
+        data_dir=settings.data_dir,
     )
     serving = service.serve_dashboard(
         settings, parts, bot.meters.count_refused_connection, bot.supervisor, adapters.dashboard

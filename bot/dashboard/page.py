@@ -60,6 +60,8 @@ class BotParts:
     """The member of a Raft or etcd group, which answers on a shared socket only once it has copied the log."""
     preflight: PreflightService | None = None
     collect_live_facts: Callable[[], LiveFacts] = LiveFacts
+    data_dir: Path | None = None
+    """The data folder. Without one, what viewers note lasts only as long as the process."""
     _shared_objects: dict[object, object] = field(default_factory=dict)
 
     @property
