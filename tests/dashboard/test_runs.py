@@ -121,6 +121,8 @@ def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> No
     assert Visitor(harness, "rita").post("/actions/answer", **form, text="No").status_code == 403
     assert tom.post("/actions/answer", **form, text="Use SQLite\r\n/ecos stop").status_code == 303
     assert tom.post("/actions/answer", **form, text="Twice").status_code == 400
+    assert [row["state"] for row in tom.json("/runs")["continuing"]["rows"]] == ["continuing"]
+    assert "Ended" not in tom.html("/runs")
     harness.settle()
     assert any(
         "`tom` answered on the dashboard:\n\n> Use SQLite" in comment

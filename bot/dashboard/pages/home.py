@@ -39,6 +39,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.orchestrator.say.wording import format_day
+from bot.record.plain import to_plain
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
@@ -97,8 +98,8 @@ async def show_home(viewer: Viewer, request: Request) -> PageData:
         "first_steps": await add_buttons(data["first_steps"], viewer),
         "plan_files": await offer_plan_files(viewer, parts),
         "can_type_plan": await may_type_plan(viewer),
-        "running": await list_running_agents(viewer, parts),
-        "paused": await list_paused_profiles(viewer, parts),
+        "running": to_plain(await list_running_agents(viewer, parts)),
+        "paused": to_plain(await list_paused_profiles(viewer, parts)),
         "base_tests": list_base_test_notices(viewer, parts),
         "today": format_day(parts.now()),
     }
@@ -121,7 +122,7 @@ async def add_viewer_actions(data: PageData, viewer: Viewer, parts: BotParts) ->
     )
     names = data["profiles"]["rows"]
     profiles = (
-        [row for row in await list_paused_profiles(viewer, parts) if row["name"] in names]
+        [row for row in await list_paused_profiles(viewer, parts) if row.name in names]
         if names
         else []
     )
@@ -129,8 +130,10 @@ async def add_viewer_actions(data: PageData, viewer: Viewer, parts: BotParts) ->
         "questions": _wrap_rows_with_total(
             rows, questions["total"] - len(questions["rows"]) + len(rows)
         ),
-        "stopped": _wrap_rows_with_total(runs, stopped["total"] - len(stopped["rows"]) + len(runs)),
-        "profiles": _wrap_rows_with_total(profiles, len(profiles)),
+        "stopped": _wrap_rows_with_total(
+            to_plain(runs), stopped["total"] - len(stopped["rows"]) + len(runs)
+        ),
+        "profiles": _wrap_rows_with_total(to_plain(profiles), len(profiles)),
     }
 
 

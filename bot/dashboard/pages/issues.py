@@ -21,6 +21,7 @@ from bot.features.runs.turns.texts import TurnDescription, describe_turn
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
+from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
@@ -78,7 +79,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
         "pull_request": _describe_pull(viewer, item, may_triage=may_triage),
         "run": None,
         "attempts": [],
-        **(await describe_run(viewer, parts, item) if has_run else {}),
+        **(to_plain(await describe_run(viewer, parts, item)) if has_run else {}),
     }
 
 

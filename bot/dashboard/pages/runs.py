@@ -13,12 +13,29 @@ from bot.dashboard.actions import (
 )
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
+from bot.dashboard.runs.rows import (
+    AttemptRow,
+    DailyUsageRow,
+    ProfileRow,
+    RunDetails,
+    RunRow,
+    RunState,
+)
+from bot.dashboard.runs.usage import (
+    add_live_usage,
+    apply_latest_report,
+    describe_reviews,
+    may_see_cost,
+    sum_usage,
+)
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.review_data import NamedItem
 from bot.features.claims.rules import identify_wait_for_person
 from bot.features.runs.comment.feature import TEXTS
 from bot.features.runs.limits import build_budget, list_running_bookings
-from bot.frozen import replace
+from bot.record.plain import to_plain
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
@@ -26,33 +43,32 @@ from bot.state.feature_tables.attempts import (
     MICROS_PER_DOLLAR,
     PROFILE_ACCOUNTS,
     AgentAttempt,
-    AttemptBooking,
     InterventionReason,
     Run,
     Usage,
-    find_booking,
     find_intervention_reason,
 )
-from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.holds import find_open_question, find_unsettled_question
 from bot.vocabulary import IssueId, Permission
+from bot.work.reasons import Status
 from bot.work.status import is_open_issue_in_served_repo
 
 MAX_RUNNING_ROWS = 100
 
 
-async def list_running_agents(viewer: Viewer, parts: BotParts) -> list[PageData]:
+async def list_running_agents(viewer: Viewer, parts: BotParts) -> list[RunRow]:
     """Return the rows of the agents that are at work, the oldest first, for the template macro ``runs``."""
     return await build_run_rows(
         viewer, parts, _list_running_items(viewer, parts)[:MAX_RUNNING_ROWS]
     )
 
 
-async def list_paused_profiles(viewer: Viewer, parts: BotParts) -> list[PageData]:
+async def list_paused_profiles(viewer: Viewer, parts: BotParts) -> list[ProfileRow]:
     """Return the rows of the profiles that are paused or have reached a daily limit, for the template macro
     ``profiles``.
     """
     profiles = await _list_profile_rows(viewer, parts)
-    return [profile for profile in profiles if profile["paused"] or profile["spent_limit"]]
+    return [profile for profile in profiles if profile.paused or profile.spent_limit]
 
 
 def _list_running_items(viewer: Viewer, parts: BotParts) -> list[IssueId]:
@@ -66,82 +82,60 @@ def _list_running_items(viewer: Viewer, parts: BotParts) -> list[IssueId]:
     ]
 
 
-async def build_run_rows(
-    viewer: Viewer, parts: BotParts, items: Iterable[IssueId]
-) -> list[PageData]:
+async def build_run_rows(viewer: Viewer, parts: BotParts, items: Iterable[IssueId]) -> list[RunRow]:
     return [await _build_run_row(viewer, parts, item) for item in items]
 
 
-async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> PageData:
+async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> RunRow:
     state = viewer.audience.state
     may_triage = await viewer.has_permission(Permission.TRIAGE, item.repo)
     run = AGENT_RUNS.of(state)[item]
     need = find_intervention_reason(item, state)
-    last_attempt = _add_live_usage(run.attempts[-1], parts) if run.attempts else None
+    last_attempt = add_live_usage(run.attempts[-1], parts) if run.attempts else None
     is_running = run.is_running
     workable = is_open_issue_in_served_repo(item, state)
-    total = (
-        run.total + Usage(time=last_attempt.time, cost=last_attempt.cost or 0)
-        if last_attempt and is_running
-        else run.total
-    )
+    total = sum_usage(run, parts)
+    run_state: RunState
     if need is InterventionReason.STOPPED and workable:
         run_state = "stopping" if is_running else "stopped"
     elif is_running:
         run_state = "running"
+    elif _will_continue(viewer, item):
+        run_state = "continuing"
     else:
         run_state = "asking" if find_open_question(item, state) else "ended"
-    with_cost = await _may_see_cost(viewer, item)
-    return {
-        "item": viewer.describe_item(item),
-        "target": format_item_path(viewer, item),
-        "url": f"/runs/{format_item_path(viewer, item)}",
-        "state": run_state,
-        "status": viewer.audience.work.get_status(item).value,
-        "result": _describe_attempt_result(viewer, last_attempt) if last_attempt else "",
-        "profile": last_attempt.profile if last_attempt else "",
-        "attempts": last_attempt.number if last_attempt else 0,
-        "seconds": total.time // 1000,
-        "dollars": total.cost / MICROS_PER_DOLLAR if with_cost else None,
-        "reviews": _describe_reviews(total, with_cost=with_cost),
-        "pull_request": _describe_run_pull(viewer, run),
-        "question": await describe_open_question(viewer, item),
-        "may_stop": may_triage and workable and run_state == "running",
-        "may_release": may_triage
+    with_cost = await may_see_cost(viewer, item)
+    return RunRow(
+        item=name_item(item, viewer.audience),
+        target=format_item_path(viewer, item),
+        url=f"/runs/{format_item_path(viewer, item)}",
+        state=run_state,
+        status=viewer.audience.work.get_status(item).value,
+        result=_describe_attempt_result(viewer, last_attempt) if last_attempt else "",
+        profile=last_attempt.profile if last_attempt else "",
+        attempts=last_attempt.number if last_attempt else 0,
+        seconds=total.time // 1000,
+        dollars=total.cost / MICROS_PER_DOLLAR if with_cost else None,
+        reviews=describe_reviews(total, with_cost=with_cost),
+        pull_request=_describe_run_pull(viewer, run),
+        question=await describe_open_question(viewer, item),
+        may_stop=may_triage and workable and run_state == "running",
+        may_release=may_triage
         and run_state == "stopped"
         and identify_wait_for_person(item, state) is not None,
-    }
+    )
 
 
-def _describe_reviews(use: Usage, *, with_cost: bool) -> PageData | None:
-    """Describe the part of ``use`` that went into reviews, if any did."""
-    if not use.review_time:
-        return None
-    return {
-        "seconds": use.review_time // 1000,
-        "dollars": use.review_cost / MICROS_PER_DOLLAR if with_cost else None,
-        "estimated": with_cost and use.assumed_review_cost > 0,
-    }
-
-
-async def _may_see_cost(viewer: Viewer, item: IssueId) -> bool:
-    return viewer.operator or await viewer.has_permission(Permission.WRITE, item.repo)
-
-
-def _add_live_usage(attempt: AgentAttempt, parts: BotParts) -> AgentAttempt:
-    """Return ``attempt`` with its time and cost so far if it is still running, and else unchanged."""
-    if attempt.ending or not (booking := find_booking(attempt.profile, attempt.token, parts.state)):
-        return attempt
-    booking = _apply_latest_report(booking, parts)
-    return replace(attempt, time=booking.time, cost=booking.cost)
-
-
-def _apply_latest_report(booking: AttemptBooking, parts: BotParts) -> AttemptBooking:
-    """Return ``booking`` with the time and cost of the runner's latest report. The log has only some of the reports."""
-    report = parts.reports.get(booking.item)
-    if report and report.token == booking.token and report.time >= booking.time:
-        return replace(booking, time=report.time, cost=report.cost)
-    return booking
+def _will_continue(viewer: Viewer, item: IssueId) -> bool:
+    """Tell whether the agent's question has its answer, so that the issue goes back to an agent."""
+    state = viewer.audience.state
+    question = find_unsettled_question(item, state)
+    return (
+        question is not None
+        and question.answer is not None
+        and is_open_issue_in_served_repo(item, state)
+        and viewer.audience.work.get_status(item) is not Status.ON_HOLD
+    )
 
 
 def _describe_attempt_result(viewer: Viewer, attempt: AgentAttempt) -> str:
@@ -150,9 +144,9 @@ def _describe_attempt_result(viewer: Viewer, attempt: AgentAttempt) -> str:
     return str(texts.result(ending=attempt.ending or "", turn=bool(attempt.repairs)))
 
 
-def _describe_run_pull(viewer: Viewer, run: Run) -> PageData | None:
+def _describe_run_pull(viewer: Viewer, run: Run) -> NamedItem | None:
     return (
-        viewer.describe_item(run.pull)
+        name_item(run.pull, viewer.audience)
         if run.pull and viewer.audience.can_see_item(run.pull)
         else None
     )
@@ -178,21 +172,22 @@ async def _show_runs(viewer: Viewer, request: Request) -> PageData:
         if (runs[item].need is InterventionReason.STOPPED or find_open_question(item, state))
         and is_open_issue_in_served_repo(item, state)
     }
+    continuing = {item for item in others if item not in waiting and _will_continue(viewer, item)}
     lists = {
         "running": running_items,
         "waiting": [item for item in others if item in waiting],
-        "ended": [item for item in others if item not in waiting],
+        "continuing": [item for item in others if item in continuing],
+        "ended": [item for item in others if item not in waiting and item not in continuing],
     }
     data = {}
     for name, items in lists.items():
         page = paginate(request, name, items, lambda item: {"id": item})
-        data[name] = page | {
-            "rows": await build_run_rows(viewer, parts, (row["id"] for row in page["rows"]))
-        }
-    return {**data, "profiles": await _list_profile_rows(viewer, parts)}
+        rows = await build_run_rows(viewer, parts, (row["id"] for row in page["rows"]))
+        data[name] = page | {"rows": to_plain(rows)}
+    return {**data, "profiles": to_plain(await _list_profile_rows(viewer, parts))}
 
 
-async def _list_profile_rows(viewer: Viewer, parts: BotParts) -> list[PageData]:
+async def _list_profile_rows(viewer: Viewer, parts: BotParts) -> list[ProfileRow]:
     """Return the rows of the runner profiles that the viewer may see.
 
     GitHub is asked about only one repository of each profile. Asking about all takes many calls, so that is
@@ -216,34 +211,31 @@ async def _list_profile_rows(viewer: Viewer, parts: BotParts) -> list[PageData]:
 
 def _build_profile_row(
     viewer: Viewer, parts: BotParts, agent: Agent, *, is_owner: bool, may_pause: bool
-) -> PageData:
-    """Describe a runner profile. Only operators and the profile's user get its use of the day, under the key
-    ``today``.
-    """
+) -> ProfileRow:
     budget = build_budget(agent.name, parts.state, parts.now())
     account = budget.account
     pause = budget.pause
     use = sum(
-        (_apply_latest_report(booking, parts).usage for booking in account.running),
+        (apply_latest_report(booking, parts).usage for booking in account.running),
         budget.used_today,
     )
     daily_limit = budget.limits.get("daily_dollars")
-    today = {
-        "seconds": use.time // 1000,
-        "dollars": use.cost / MICROS_PER_DOLLAR,
-        "reviews": _describe_reviews(use, with_cost=True),
-        "most_dollars": None if daily_limit is None else daily_limit / MICROS_PER_DOLLAR,
-    }
-    return {
-        "name": agent.name,
-        "running": len(account.running),
-        "paused": str(pause.cause or "paused") if pause else None,
-        "paused_until": format_iso_time(pause.until) if pause else None,
-        "spent_limit": budget.exhausted_daily_limit and str(budget.exhausted_daily_limit),
-        "today": today if is_owner or viewer.operator else None,
-        "may_pause": may_pause and pause is None,
-        "may_resume": is_owner and pause is not None and pause == account.pause,
-    }
+    today = DailyUsageRow(
+        seconds=use.time // 1000,
+        dollars=use.cost / MICROS_PER_DOLLAR,
+        reviews=describe_reviews(use, with_cost=True),
+        most_dollars=None if daily_limit is None else daily_limit / MICROS_PER_DOLLAR,
+    )
+    return ProfileRow(
+        name=agent.name,
+        running=len(account.running),
+        paused=str(pause.cause or "paused") if pause else None,
+        paused_until=format_iso_time(pause.until) if pause else None,
+        spent_limit=budget.exhausted_daily_limit and str(budget.exhausted_daily_limit),
+        today=today if is_owner or viewer.operator else None,
+        may_pause=may_pause and pause is None,
+        may_resume=is_owner and pause is not None and pause == account.pause,
+    )
 
 
 async def _show_run(viewer: Viewer, request: Request) -> PageData:
@@ -253,39 +245,37 @@ async def _show_run(viewer: Viewer, request: Request) -> PageData:
         raise NotFound(message("No runner has worked on this issue."))
     may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     output = parts.reports.read_output(item) if may_write else None
-    return await describe_run(viewer, parts, item) | {"output": output}
+    return {**to_plain(await describe_run(viewer, parts, item)), "output": output}
 
 
-async def describe_run(viewer: Viewer, parts: BotParts, item: IssueId) -> PageData:
+async def describe_run(viewer: Viewer, parts: BotParts, item: IssueId) -> RunDetails:
     """Describe the run of ``item`` and its attempts, the newest first."""
     run = AGENT_RUNS.of(viewer.audience.state)[item]
-    attempts = [_add_live_usage(attempt, parts) for attempt in reversed(run.attempts)]
-    with_cost = await _may_see_cost(viewer, item)
-    return {
-        "run": await _build_run_row(viewer, parts, item),
-        "attempts": [
-            _build_attempt_row(viewer, attempt, with_cost=with_cost) for attempt in attempts
-        ],
-    }
+    attempts = [add_live_usage(attempt, parts) for attempt in reversed(run.attempts)]
+    with_cost = await may_see_cost(viewer, item)
+    return RunDetails(
+        run=await _build_run_row(viewer, parts, item),
+        attempts=[_build_attempt_row(viewer, attempt, with_cost=with_cost) for attempt in attempts],
+    )
 
 
-def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool) -> PageData:
-    return {
-        "number": attempt.number,
-        "repair": bool(attempt.repairs),
-        "profile": attempt.profile,
-        "began": format_iso_time(attempt.began),
-        "seconds": attempt.time // 1000,
-        "dollars": attempt.cost / MICROS_PER_DOLLAR
+def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool) -> AttemptRow:
+    return AttemptRow(
+        number=attempt.number,
+        repair=bool(attempt.repairs),
+        profile=attempt.profile,
+        began=format_iso_time(attempt.began),
+        seconds=attempt.time // 1000,
+        dollars=attempt.cost / MICROS_PER_DOLLAR
         if with_cost and attempt.cost is not None
         else None,
-        "estimated": with_cost and attempt.estimated,
-        "reviews": _describe_reviews(
+        estimated=with_cost and attempt.estimated,
+        reviews=describe_reviews(
             sum((review.usage for review in attempt.reviews), Usage()), with_cost=with_cost
         ),
-        "ending": attempt.ending.value if attempt.ending else None,
-        "result": _describe_attempt_result(viewer, attempt),
-    }
+        ending=attempt.ending.value if attempt.ending else None,
+        result=_describe_attempt_result(viewer, attempt),
+    )
 
 
 PAGES = (

@@ -1,0 +1,1 @@
+"""What several pages show of an agent run: its rows, its time and cost, and its transcript."""
