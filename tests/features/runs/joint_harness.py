@@ -58,7 +58,7 @@ class JointHarness(RunHarness):
         """Return the work status of ``issue`` as a string."""
         return build_work_for_readers(self.state, None).get_status(self.id(issue)).value
 
-    def join(self, job, *, reports=True, summary="Done."):
+    def join(self, job, *, reports=True, summary="Done.", files=None):
         """Push the commit of ``job`` to its repository's shared pull request, opening that if needed, and
         return its name.
 
@@ -69,7 +69,7 @@ class JointHarness(RunHarness):
             get_short_item_name(job).partition("#")[0],
         )
         self.commits += 1
-        files = {f"{self.commits}.py": "pass"}
+        files = files or {f"{self.commits}.py": "pass"}
         lines = [f"Closes #{job.number}", *(f"Depends-On: {need}" for need in job.depends_on)]
         if name in self.pulls:
             pull = self.pulls[name]
