@@ -132,7 +132,7 @@ class TurnFinder:
         """
         if item in self._items_in_cycles:
             return Turn(item, TurnCause.CYCLE)
-        if item in self._items_being_filed:
+        if item in self.items_being_filed:
             return Turn(item, TurnCause.CATCHING_UP)
         if ReasonKind.UNRESOLVED in kinds or not self.work.list_awaited_items(item):
             return Turn(item, TurnCause.HELD)
@@ -153,7 +153,7 @@ class TurnFinder:
         return {item for group in groups if len(group) > 1 for item in group}
 
     @cached_property
-    def _items_being_filed(self) -> set[IssueId]:
+    def items_being_filed(self) -> set[IssueId]:
         """The plans and issues of the splits whose issues ecos is still filing, or has yet to read back."""
         items = set()
         for plan, split in SPLITS.of(self._state).items():
@@ -167,7 +167,7 @@ class TurnFinder:
 
     def _find_plan_turn(self, plan: IssueId) -> Turn:
         """Return the turn at a plan that has no open part."""
-        if plan in self._items_being_filed:
+        if plan in self.items_being_filed:
             return Turn(plan, TurnCause.CATCHING_UP)
         if find_remaining_items(plan, self.work):
             return Turn(plan, TurnCause.BLOCKED)

@@ -43,7 +43,7 @@ def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
         return True
     if any(work.sees(booking.item.repo) for booking in list_running_bookings(work.state)):
         return True
-    if any(_can_merge_go_on(request, work) for request in MERGE_REQUESTS.of(work.state).values()):
+    if any(can_merge_go_on(request, work) for request in MERGE_REQUESTS.of(work.state).values()):
         return True
     # An issue that waits for a merge goes on only if that merge does.
     finder = TurnFinder(work, live)
@@ -51,7 +51,7 @@ def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
     return any(turn.can_go_on and turn.cause is not TurnCause.MERGING for turn in turns)
 
 
-def _can_merge_go_on(request: MergeRequest, work: WorkModel) -> bool:
+def can_merge_go_on(request: MergeRequest, work: WorkModel) -> bool:
     """Return whether a pull request of ``request`` waits neither for a person nor for one that does."""
     held_pulls = set[IssueId]()
     for pinned in request.waiting_pulls:

@@ -1,0 +1,98 @@
+"""Words the position of a plan for pages and the terminal: its stage, its headline, and the next step."""
+
+from bot.features.awareness.stage.finder import StageFinder
+from bot.features.awareness.stage.position import (
+    HELD_CONDITIONS,
+    STAGE_BY_CONDITION,
+    PlanCondition,
+    PlanPosition,
+    PlanStage,
+    StageCounts,
+)
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.attempts import AGENT_RUNS, MICROS_PER_DOLLAR, Usage
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import IssueId, Language
+from bot.work.plan import find_contained_work
+
+TEXTS = MessageTemplates(__file__)
+
+
+@dataclass(frozen=True, slots=True)
+class StageDescription:
+    """Where a plan is, in plain text."""
+
+    stage: PlanStage
+    condition: PlanCondition
+    is_held: bool
+    """Whether a person must remove an obstacle."""
+    label: str
+    """The condition in a few words, such as "Agents at work"."""
+    headline: str
+    """Such as "3 of 3 ready for review"."""
+    details: tuple[str, ...]
+    """What the headline leaves out, such as "1 dropped"."""
+    counts: StageCounts
+    seconds: int
+    """The time that agents have worked and reviewed."""
+    dollars: float
+    next_text: str
+    """The words on the next button. They are empty if there is nothing to press."""
+    next_path: str
+    """The page of the dashboard to which that button leads."""
+
+
+def describe_plan_stage(
+    plan: IssueId, finder: StageFinder, language: Language
+) -> StageDescription | None:
+    """Describe where ``plan`` is, or return None if it has no stage, as when only people work on it."""
+    position = finder.find_position(plan)
+    if position is None:
+        return None
+    texts = TEXTS[language]
+    condition = position.condition
+    stage = STAGE_BY_CONDITION[condition]
+    counts = position.counts
+    usage = _sum_usage(plan, finder.audience)
+    next_path = _find_next_path(plan, position, finder.audience)
+    return StageDescription(
+        stage=stage,
+        condition=condition,
+        is_held=condition in HELD_CONDITIONS,
+        label=str(texts.label(condition=condition.value)),
+        headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts)),
+        details=tuple(str(texts.details(stage=stage.value, counts=counts)).splitlines()),
+        counts=counts,
+        seconds=usage.time // 1000,
+        dollars=usage.cost / MICROS_PER_DOLLAR,
+        next_text=str(texts.next_button(condition=condition.value)) if next_path else "",
+        next_path=next_path,
+    )
+
+
+def _sum_usage(plan: IssueId, audience: Audience) -> Usage:
+    state = audience.state
+    runs = AGENT_RUNS.of(state)
+    review = PLAN_REVIEWS.of(state).get(plan)
+    totals = (runs[item].total for item in find_contained_work(plan, audience.work) if item in runs)
+    return sum(totals, review.total if review else Usage())
+
+
+def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
+    item = position.merge or plan
+    target = f"{audience.state.repositories[item.repo].snapshot.name}/{item.number}"
+    match position.condition:
+        case PlanCondition.PLANNING | PlanCondition.FILING:
+            return ""
+        case PlanCondition.PROPOSED:
+            return f"/drafts/{position.proposal}"
+        case PlanCondition.AT_WORK | PlanCondition.WAITING:
+            return "/runs"
+        case PlanCondition.STANDS_STILL | PlanCondition.BRANCH_HARMED:
+            return f"/masters/{target}#drafts" if plan in audience.work.masters else "/"
+        case PlanCondition.REVIEW:
+            return f"/review/{target}"
+        case _:
+            return f"/merge/{target}" if audience.is_open(plan) else ""
