@@ -1,13 +1,17 @@
 """Describes the signals of the awareness rules, and the drafts that wait for approval, as data for ``signals.html``."""
 
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from bot.dashboard.page import PageData, Viewer, format_iso_time
 from bot.features.awareness.needs import Entry, describe_entry, find_proposals
 from bot.features.awareness.ranking import format_silence_command, render_signal
 from bot.features.awareness.signal import AwarenessSignal
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.review_data import NamedItem
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import can_be_approved
+from bot.record.plain import to_plain
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
 
@@ -15,58 +19,101 @@ MAX_NAMED_EVIDENCE = 5
 """The most items of a signal's evidence that its row names."""
 
 
-def build_signal_row(signal: AwarenessSignal, viewer: Viewer, more: int = 0) -> PageData:
-    """Describe ``signal`` as a row. The key ``text`` is in English, and ``words`` in the dashboard's language.
+@dataclass(frozen=True)
+class Evidence:
+    """The first items of a signal's evidence, and the number of the others."""
+
+    named: list[NamedItem]
+    more: int
+
+
+@dataclass(frozen=True)
+class SignalRow:
+    """A signal, or another need that is about an item."""
+
+    rule: str
+    item: NamedItem
+    text: str
+    """Its sentence in English."""
+    words: str
+    """Its sentence in the dashboard's language."""
+    since: str | None
+    evidence: Evidence
+    silence: str | None
+    """The command that hides it."""
+
+
+@dataclass(frozen=True)
+class DraftRow:
+    """A draft that waits for approval."""
+
+    draft: DraftId
+    item: NamedItem
+    purpose: str
+    since: str | None
+    text: str | None
+    can_approve: bool
+    url: str
+
+
+def build_signal_row(signal: AwarenessSignal, viewer: Viewer, more: int = 0) -> SignalRow:
+    """Describe ``signal`` as a row.
 
     ``more`` is the number of further signals of this rule that get no row.
     """
     untitled = replace(viewer.audience, words=lambda _: None)
-    named = [*map(viewer.describe_item, signal.evidence[:MAX_NAMED_EVIDENCE])]
-    return {
-        "rule": signal.rule.value,
-        "item": viewer.describe_item(signal.item),
-        "text": str(render_signal(signal, untitled, more)),
-        "words": str(render_signal(signal, untitled, more, untitled.state.policy.language)),
-        "since": format_iso_time(signal.since),
-        "evidence": {"named": named, "more": len(signal.evidence) - len(named)},
-        "silence": str(format_silence_command(signal, viewer.audience)),
-    }
+    return SignalRow(
+        rule=signal.rule.value,
+        item=name_item(signal.item, viewer.audience),
+        text=str(render_signal(signal, untitled, more)),
+        words=str(render_signal(signal, untitled, more, untitled.state.policy.language)),
+        since=format_iso_time(signal.since),
+        evidence=_name_evidence(signal.evidence, viewer),
+        silence=str(format_silence_command(signal, viewer.audience)),
+    )
 
 
-def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> PageData:
-    """Build the row of an entry that has an item, with the same keys as :func:`build_signal_row`."""
+def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> SignalRow:
+    """Build the row of an entry that has an item."""
     if entry.signal:
         return build_signal_row(entry.signal, viewer, more)
     assert entry.item is not None
     untitled = replace(viewer.audience, words=lambda _: None)
     others = [turn.item for turn in entry.turns[1:]]
-    named = [*map(viewer.describe_item, others[:MAX_NAMED_EVIDENCE])]
-    return {
-        "rule": entry.rule.value,
-        "item": viewer.describe_item(entry.item),
-        "text": describe_entry(entry, untitled, more),
-        "words": describe_entry(entry, untitled, more, untitled.state.policy.language),
-        "since": format_iso_time(entry.since),
-        "evidence": {"named": named, "more": len(others) - len(named)},
-        "silence": None,
-    }
+    return SignalRow(
+        rule=entry.rule.value,
+        item=name_item(entry.item, viewer.audience),
+        text=str(describe_entry(entry, untitled, more)),
+        words=str(describe_entry(entry, untitled, more, untitled.state.policy.language)),
+        since=format_iso_time(entry.since),
+        evidence=_name_evidence(others, viewer),
+        silence=None,
+    )
+
+
+def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:
+    named = [name_item(item, viewer.audience) for item in items[:MAX_NAMED_EVIDENCE]]
+    return Evidence(named, more=len(items) - len(named))
 
 
 def build_draft_rows(master: IssueId, viewer: Viewer) -> list[PageData]:
     """Build the rows of the drafts that are proposed in the comments of ``master``."""
-    return [build_draft_row(name, viewer) for name, _ in find_proposals(viewer.audience, {master})]
+    return [
+        to_plain(build_draft_row(name, viewer))
+        for name, _ in find_proposals(viewer.audience, {master})
+    ]
 
 
-def build_draft_row(name: DraftId, viewer: Viewer) -> PageData:
+def build_draft_row(name: DraftId, viewer: Viewer) -> DraftRow:
     draft = OPEN_DRAFTS.of(viewer.audience.state)[name]
     text = viewer.audience.words(draft.body) if draft.body else None
-    item = viewer.describe_item(draft.item)
-    return {
-        "draft": name,
-        "item": item,
-        "purpose": draft.purpose.value,
-        "since": format_iso_time(draft.shown_at),
-        "text": strip_markdown(text or ""),
-        "can_approve": can_be_approved(draft.purpose, text or ""),
-        "url": f"{item['url']}#issuecomment-{draft.comment}",
-    }
+    item = name_item(draft.item, viewer.audience)
+    return DraftRow(
+        draft=name,
+        item=item,
+        purpose=draft.purpose.value,
+        since=format_iso_time(draft.shown_at),
+        text=strip_markdown(text or ""),
+        can_approve=can_be_approved(draft.purpose, text or ""),
+        url=f"{item.url}#issuecomment-{draft.comment}",
+    )

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from bot.dashboard.pages import home
+from bot.dashboard.home import needs
 from bot.dashboard.render import get_template_environment
 from bot.features.awareness.signal import AwarenessRuleId
 from bot.features.claims.tools import arguments as tools
@@ -55,7 +55,7 @@ def test_french_home_page_lists_questions_reviews_drafts_and_dropped_dependencie
     assert "WAZAA#33 attend WAZAA#34" in html
     assert "WAZAA#33 waits for WAZAA#34" in page["dropped"]["rows"][0]["text"]
 
-    monkeypatch.setattr(home, "MAX_ROWS_PER_GROUP", 1)
+    monkeypatch.setattr(needs, "MAX_ROWS_PER_GROUP", 1)
     harness.says("anna", "WAZAA#31", "Spaces.")
     page = visitor.json("/")
     assert page["questions"]["total"] == 0

@@ -9,13 +9,13 @@ from functools import partial
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
-from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
-from bot.dashboard.pages.home import (
+from bot.dashboard.home.needs import (
     NEED_GROUPS,
     add_viewer_actions,
     find_open_pulls,
     group_plan_needs,
 )
+from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
 from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
@@ -32,6 +32,7 @@ from bot.features.awareness.ranking import list_plan_signals
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
+from bot.record.plain import to_plain
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -65,7 +66,8 @@ async def show_plan(viewer: Viewer, request: Request) -> PageData:
         options, viewer, request, partial(_build_plan_data, options)
     )
     if "needs" in data:
-        data = data | {"needs": await add_viewer_actions(data["needs"], viewer, request.parts)}
+        needs = await add_viewer_actions(data["needs"], viewer, request.parts)
+        data = data | {"needs": to_plain(needs)}
     if "has_work_to_run" in data:
         buttons = await offer_buttons(viewer, item, has_work_to_run=data["has_work_to_run"])
         data = data | {"buttons": buttons}
@@ -163,7 +165,8 @@ def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | No
         "drafts": build_draft_rows(plan.master, plan.viewer),
         "signals": {
             "rows": [
-                build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]
+                to_plain(build_signal_row(signal, plan.viewer))
+                for signal in plan_signals[:MAX_PLAN_ROWS]
             ],
             "more": dict(Counter(signal.rule.value for signal in plan_signals[MAX_PLAN_ROWS:])),
         },
@@ -171,7 +174,9 @@ def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | No
 
 
 def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> PageData:
-    rows = [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]]
+    rows = [
+        to_plain(build_signal_row(signal, plan.viewer)) for signal in plan_signals[:MAX_PLAN_ROWS]
+    ]
     return {"rows": rows, "more": len(plan_signals) - len(rows)}
 
 

@@ -1,11 +1,14 @@
 """Finds what the home page offers to start: checklists, plan files, and the next step of a new installation."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from itertools import islice
 
 from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.starting.offers import offer_buttons
 from bot.dashboard.starting.plan_files import build_file_rows, list_visible_files
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.review_data import NamedItem
 from bot.features.plan_finder.report import list_incomplete_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
@@ -20,7 +23,47 @@ MAX_OFFERS_PER_LIST = 5
 MIN_OPEN_ENTRIES = 2
 
 
-def find_first_steps(viewer: Viewer) -> PageData:
+@dataclass(frozen=True)
+class Candidates:
+    """The items with which one could begin."""
+
+    is_new: bool
+    checklists: Sequence[IssueId]
+    plans: Sequence[IssueId] = ()
+    issues: Sequence[IssueId] = ()
+
+
+@dataclass(frozen=True)
+class CandidateRow:
+    """An item with the buttons that start it."""
+
+    item: NamedItem
+    open_entries: int
+    buttons: PageData
+
+
+@dataclass(frozen=True)
+class FirstSteps:
+    """The rows of :class:`Candidates` for one viewer."""
+
+    is_new: bool
+    checklists: list[CandidateRow]
+    plans: list[CandidateRow]
+    issues: list[CandidateRow]
+    importing: bool
+
+
+@dataclass(frozen=True)
+class PlanFileOffers:
+    """The first few plan files, and the number of all."""
+
+    rows: list[PageData]
+    total: int
+    gaps: Sequence[object]
+    """The repositories whose files could not all be listed."""
+
+
+def find_first_steps(viewer: Viewer) -> Candidates:
     """Find the checklists to offer, and in a new installation also the plans to split and the issues that are ready.
 
     An installation is new until an agent has worked, or a plan has issues. The result does not depend on the
@@ -35,9 +78,8 @@ def find_first_steps(viewer: Viewer) -> PageData:
         or any(map(work.find_child_work_items, work.masters))
     )
     checklists = [*islice(_find_checklists(work), MAX_OFFERS_PER_LIST)]
-    steps: PageData = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
     if has_begun:
-        return steps
+        return Candidates(is_new=False, checklists=checklists)
     unsplit = (plan for plan in plans if compute_progress(plan, work).open_count)
     others = (issue.id for issue in work.open_items_including_hidden if issue.id not in checklists)
     ready = (
@@ -45,38 +87,42 @@ def find_first_steps(viewer: Viewer) -> PageData:
         for item in _list_open_issues_newest_first(others, work)
         if work.get_status(item) is Status.READY
     )
-    return steps | {
-        "plans": [*islice(unsplit, MAX_OFFERS_PER_LIST)],
-        "issues": [*islice(ready, MAX_OFFERS_PER_LIST)],
-    }
+    return Candidates(
+        is_new=True,
+        checklists=checklists,
+        plans=[*islice(unsplit, MAX_OFFERS_PER_LIST)],
+        issues=[*islice(ready, MAX_OFFERS_PER_LIST)],
+    )
 
 
-async def add_buttons(steps: PageData, viewer: Viewer) -> PageData:
-    """Turn the items of :func:`find_first_steps` into rows, with the buttons that the viewer may press."""
-    rows = {
-        name: await _build_rows(steps[name], viewer) for name in ("checklists", "plans", "issues")
-    }
-    return steps | rows | {"importing": is_importing(viewer.audience.state)}
+async def add_buttons(candidates: Candidates, viewer: Viewer) -> FirstSteps:
+    """Turn ``candidates`` into rows, with the buttons that the viewer may press."""
+    return FirstSteps(
+        is_new=candidates.is_new,
+        checklists=await _build_rows(candidates.checklists, viewer),
+        plans=await _build_rows(candidates.plans, viewer),
+        issues=await _build_rows(candidates.issues, viewer),
+        importing=is_importing(viewer.audience.state),
+    )
 
 
-async def offer_plan_files(viewer: Viewer, parts: BotParts) -> PageData:
-    """Return the first few plan files as ``rows``, and the ``total`` of all."""
+async def offer_plan_files(viewer: Viewer, parts: BotParts) -> PlanFileOffers:
     files = list_visible_files(viewer)
-    return {
-        "rows": await build_file_rows(viewer, parts, files[:MAX_OFFERS_PER_LIST]),
-        "total": len(files),
-        "gaps": list_incomplete_repositories(viewer.audience.state, viewer.sees),
-    }
+    return PlanFileOffers(
+        rows=await build_file_rows(viewer, parts, files[:MAX_OFFERS_PER_LIST]),
+        total=len(files),
+        gaps=list_incomplete_repositories(viewer.audience.state, viewer.sees),
+    )
 
 
-async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[PageData]:
+async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[CandidateRow]:
     work = viewer.audience.work
     return [
-        {
-            "item": viewer.describe_item(item),
-            "open_entries": compute_progress(item, work).open_count,
-            "buttons": await offer_buttons(viewer, item, has_work_to_run=False),
-        }
+        CandidateRow(
+            item=name_item(item, viewer.audience),
+            open_entries=compute_progress(item, work).open_count,
+            buttons=await offer_buttons(viewer, item, has_work_to_run=False),
+        )
         for item in items
         if item in work.state.items
     ]

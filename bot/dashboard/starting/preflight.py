@@ -1,6 +1,6 @@
 """Shows the operator a plan's preflight, above Approve or on a page of its own."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
 from bot.dashboard.starting.offers import act_as_operator
@@ -34,17 +34,22 @@ async def describe_preflight(
     }
 
 
-def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[PageData]:
+@dataclass(frozen=True)
+class BaseTestNotice:
+    """A sentence on the test of a default branch."""
+
+    text: str
+    has_problem: bool
+
+
+def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNotice]:
     """List for an operator the tests of default branches that still run or have not passed. It starts none."""
     if not (viewer.operates and parts.preflight and parts.preflight.machine):
         return []
     state = viewer.audience.state
     visible = {str(repository.snapshot.name) for repository in state.repositories.values()}
     return [
-        {
-            "text": describe_base_test(test, parts.state.policy.language),
-            "has_problem": test.has_problem,
-        }
+        BaseTestNotice(str(describe_base_test(test, parts.state.policy.language)), test.has_problem)
         for test in parts.preflight.machine.list_base_tests()
         if test.repository in visible and test.outcome != "passed"
     ]

@@ -1,0 +1,199 @@
+"""Groups what needs the user into rows, for the home page and for a plan's page."""
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+
+from bot.dashboard.actions import describe_open_question
+from bot.dashboard.home.rows import (
+    FoundNeeds,
+    Group,
+    MergeRow,
+    Needs,
+    PlanToReview,
+    ReviewRow,
+    Reviews,
+    Row,
+)
+from bot.dashboard.page import BotParts, Viewer, format_iso_time
+from bot.dashboard.pages.runs import build_run_rows, list_paused_profiles
+from bot.dashboard.plan import PlanPresenter
+from bot.dashboard.signals import (
+    build_draft_row,
+    build_entry_row,
+)
+from bot.dashboard.submitting import format_item_path
+from bot.features.awareness.needs import (
+    Entry,
+    Wait,
+    collect_needs,
+    is_stopped,
+)
+from bot.features.awareness.ranking import list_need_signals
+from bot.features.awareness.reviews import count_doubtful_issues
+from bot.features.awareness.signal import AwarenessRuleId
+from bot.features.checks.issue_review import name_item
+from bot.features.merging.texts import describe_stage
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
+from bot.state.feature_tables.ci_runs import list_failed_head_runs
+from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+    name_pull_maker,
+)
+from bot.vocabulary import DraftId, IssueId
+
+MAX_ROWS_PER_GROUP = 50
+"""The most rows that are shown for each kind of need."""
+NEED_GROUPS: dict[str, str] = {
+    AwarenessRuleId.QUESTION: "questions",
+    AwarenessRuleId.NOT_PLANNED: "questions",
+    AwarenessRuleId.DROPPED: "dropped",
+    Wait.STANDS_BACK: "stands_back",
+    Wait.OUT_OF_REACH: "out_of_reach",
+    Wait.PAUSED: "profiles",
+    Wait.STOPPED: "stopped",
+    Wait.REVIEW: "reviews",
+    Wait.PROPOSAL: "drafts",
+}
+"""Maps a kind of need to the list of the page's data that has it. All other needs are in ``obstacles``.
+
+The released fields ``signals`` and ``others`` also have those other needs. Pages show ``advice`` instead of
+these two fields.
+"""
+
+
+def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> FoundNeeds:
+    """Sort the ``entries`` of what needs the user into groups."""
+    groups = defaultdict[str, list[Entry]](list)
+    for entry in entries:
+        groups[NEED_GROUPS.get(entry.rule, "obstacles")].append(entry)
+
+    def build_group(name: str, build_row: Callable[[Entry], Row | None]) -> Group[Row]:
+        rows = map(build_row, groups[name][:MAX_ROWS_PER_GROUP])
+        return Group([row for row in rows if row is not None], len(groups[name]))
+
+    return FoundNeeds(
+        questions=build_group("questions", lambda entry: entry.item),
+        obstacles=build_group("obstacles", lambda entry: build_entry_row(entry, viewer)),
+        profiles=[entry.name for entry in groups["profiles"]],
+        stopped=build_group("stopped", lambda entry: entry.item),
+        drafts=build_group(
+            "drafts", lambda entry: replace(build_draft_row(DraftId(entry.name), viewer), text=None)
+        ),
+        dropped=build_group("dropped", lambda entry: build_entry_row(entry, viewer)),
+        reviews=_describe_reviews(groups["reviews"], viewer),
+    )
+
+
+def group_plan_needs(plan: PlanPresenter) -> FoundNeeds:
+    """Group the needs of the plan, of all that it waits for, and of the pull requests that close those."""
+    audience = plan.audience
+    planned = {plan.master, *plan.rollup.open}
+    plan_signals = list_need_signals(planned, audience)
+    return group_needs(
+        plan.viewer,
+        collect_needs(plan_signals, audience, plan.viewer.live, planned | find_open_pulls(plan)),
+    )
+
+
+def find_open_pulls(plan: PlanPresenter) -> set[IssueId]:
+    """Find the open pull requests among the plan's work, and those that solve it."""
+    audience = plan.audience
+    planned = {plan.master, *plan.rollup.open}
+    solving = {
+        pull
+        for item in planned
+        for pull in audience.work.get_neighbours(item).closing_or_implementing_items
+    }
+    return {
+        item for item in planned | solving if audience.is_open(item) and is_pull(item, audience)
+    }
+
+
+async def add_viewer_actions(found: FoundNeeds, viewer: Viewer, parts: BotParts) -> Needs:
+    """Complete ``found`` with the rows of questions, stopped runs and paused profiles."""
+    questions = [
+        row for item in found.questions.rows if (row := await describe_open_question(viewer, item))
+    ]
+    still_stopped = (item for item in found.stopped.rows if is_stopped(item, viewer.audience.state))
+    runs = await build_run_rows(viewer, parts, still_stopped)
+    paused = await list_paused_profiles(viewer, parts) if found.profiles else []
+    profiles = [row for row in paused if row.name in found.profiles]
+    return Needs(
+        questions=Group(questions, len(questions) + found.questions.omitted_count),
+        obstacles=found.obstacles,
+        profiles=Group(profiles, len(profiles)),
+        stopped=Group(runs, len(runs) + found.stopped.omitted_count),
+        drafts=found.drafts,
+        dropped=found.dropped,
+        reviews=found.reviews,
+    )
+
+
+def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:
+    pulls = list_pulls_to_review(entries)
+    pulls_in_plans = {pull for entry in entries for pull in entry.pulls}
+    shown_pulls = pulls[:MAX_ROWS_PER_GROUP]
+    order = compute_merge_order(shown_pulls, viewer.audience)
+    steps = {step.item: step for step in (*order.free, *order.stopped)}
+    rows = [
+        _build_review_row(steps[pull], viewer, in_plan=pull in pulls_in_plans)
+        for pull in shown_pulls
+    ]
+    plans = [
+        PlanToReview(
+            item=name_item(entry.item, viewer.audience),
+            pull_requests=len(entry.pulls),
+            worth_a_look=count_doubtful_issues(entry.pulls, viewer.audience),
+        )
+        for entry in entries
+        if entry.item and entry.pulls
+    ]
+    return Reviews(rows=rows, total=len(pulls), plans=plans)
+
+
+def list_pulls_to_review(entries: Sequence[Entry]) -> list[IssueId]:
+    reviews = (entry for entry in entries if entry.rule is Wait.REVIEW)
+    return [pull for entry in reviews for pull in entry.pulls or [entry.item] if pull]
+
+
+def _build_review_row(step: MergeStep, viewer: Viewer, *, in_plan: bool) -> ReviewRow:
+    state = viewer.audience.state
+    pull = step.item
+    issue = find_issue_for_repair(pull, state) if is_agent_pull(pull, state) else None
+    return ReviewRow(
+        item=name_item(pull, viewer.audience),
+        issue=name_item(issue, viewer.audience)
+        if issue and viewer.audience.can_see_item(issue)
+        else None,
+        by=name_pull_maker(pull, state),
+        since=format_iso_time(state.items[pull].created_at),
+        waits_for=[name_item(prerequisite, viewer.audience) for prerequisite in step.first[:2]],
+        waits=len(step.first),
+        unread=step.unread,
+        failing=bool(list_failed_head_runs(pull, state)),
+        approved=bool(get_repair_state(pull, state).approvers),
+        merge=_describe_merge_request(pull, viewer),
+        in_plan=in_plan,
+        worth_a_look=count_doubtful_issues([pull], viewer.audience),
+    )
+
+
+def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
+    """Describe what has become of the request to merge ``pull``, or return None if there is no request."""
+    state = viewer.audience.state
+    found = find_merge_request(pull, state)
+    if found is None:
+        return None
+    request, pinned = found
+    item = next(item for item, stored in MERGE_REQUESTS.of(state).items() if stored == request)
+    is_visible = viewer.audience.can_see_item(item)
+    return MergeRow(
+        page=f"/merge/{format_item_path(viewer, item)}" if is_visible else None,
+        by=request.by.login,
+        stage=pinned.stage.value,
+        words=str(describe_stage(pinned, viewer.audience, state.policy.language)),
+    )

@@ -1,0 +1,166 @@
+"""Defines the data of the home page. The names of the fields are those of its JSON version."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Generic, TypeVar
+
+from bot.dashboard.page import PageData
+from bot.dashboard.runs.rows import ProfileRow, RunRow
+from bot.dashboard.signals import DraftRow, SignalRow
+from bot.dashboard.starting.first_steps import FirstSteps, PlanFileOffers
+from bot.dashboard.starting.preflight import BaseTestNotice
+from bot.features.checks.review_data import NamedItem
+from bot.vocabulary import IssueId
+
+Row = TypeVar("Row")
+
+
+@dataclass(frozen=True)
+class Group(Generic[Row]):
+    """The first rows of a list, and the length of the whole list."""
+
+    rows: list[Row]
+    total: int
+
+    @property
+    def omitted_count(self) -> int:
+        return self.total - len(self.rows)
+
+
+@dataclass(frozen=True)
+class MergeRow:
+    """What has become of the request to merge a pull request."""
+
+    page: str | None
+    """The path of the merge page of the item at which the merge was requested."""
+    by: str
+    stage: str
+    words: str
+
+
+@dataclass(frozen=True)
+class ReviewRow:
+    """A pull request that waits for a review."""
+
+    item: NamedItem
+    issue: NamedItem | None
+    by: str
+    since: str | None
+    waits_for: list[NamedItem]
+    """The first of the items that must be done or merged before it."""
+    waits: int
+    unread: bool
+    """Whether it has dependencies that ecos cannot resolve."""
+    failing: bool
+    approved: bool
+    merge: MergeRow | None
+    in_plan: bool
+    """Whether pages show its plan in its place."""
+    worth_a_look: int
+
+
+@dataclass(frozen=True)
+class PlanToReview:
+    """A plan with pull requests that wait for a review."""
+
+    item: NamedItem
+    pull_requests: int
+    worth_a_look: int
+    is_being_merged: bool = False
+    """Whether the plan's request to merge waits for each of those pull requests."""
+
+
+@dataclass(frozen=True)
+class Reviews(Group[ReviewRow]):
+    """All pull requests that wait for a review."""
+
+    plans: list[PlanToReview]
+    """The plans that are reviewed as a whole."""
+
+
+@dataclass(frozen=True)
+class FoundNeeds:
+    """What needs the user, as it is cached. Rows that depend on a viewer's rights are only named."""
+
+    questions: Group[IssueId]
+    obstacles: Group[SignalRow]
+    profiles: list[str]
+    stopped: Group[IssueId]
+    drafts: Group[DraftRow]
+    dropped: Group[SignalRow]
+    reviews: Reviews
+
+
+@dataclass(frozen=True)
+class Needs:
+    """What needs one viewer, for ``home/needs.html``."""
+
+    questions: Group[PageData]
+    obstacles: Group[SignalRow]
+    profiles: Group[ProfileRow]
+    stopped: Group[RunRow]
+    drafts: Group[DraftRow]
+    dropped: Group[SignalRow]
+    reviews: Reviews
+
+
+class PlanRisk(StrEnum):
+    """What endangers a plan, the worst first."""
+
+    STUCK = "stuck"
+    """The plan has open work, but none of it is ready or under way."""
+    STALLED = "stalled"
+    """The first item of the plan's critical path does not move."""
+    GROWING = "growing"
+    QUIET = "quiet"
+    """Nothing was finished for some weeks."""
+
+
+@dataclass(frozen=True)
+class PlanRow:
+    """What the home page adds to the summary that a plan's own page has too."""
+
+    activity: str
+    last_progress: str | None
+    risk: PlanRisk | None
+    drafts: int
+
+
+@dataclass(frozen=True)
+class ClaimRow:
+    """The claim of an agent that works without ``ecos run``."""
+
+    item: NamedItem
+    holder: str
+    status: str
+    work_status: str
+    pull_request: NamedItem | None
+    last_seen: str | None
+    until: str | None
+    silent_hours: int
+
+
+@dataclass(frozen=True)
+class Overview:
+    """The lists and notices that are the same for all who see the same repositories."""
+
+    attention: list[SignalRow]
+    stands_back: str | None
+    out_of_reach: str | None
+    advice: list[SignalRow]
+    signals: list[SignalRow]
+    claims: Group[ClaimRow]
+    plans_to_review: list[PlanToReview]
+
+
+@dataclass(frozen=True)
+class HomeActions:
+    """What one viewer can start, stop or mend now. It is not cached."""
+
+    first_steps: FirstSteps
+    plan_files: PlanFileOffers
+    can_type_plan: bool
+    running: list[RunRow]
+    paused: list[ProfileRow]
+    base_tests: list[BaseTestNotice]
+    today: str
