@@ -55,7 +55,7 @@ def describe_plan_stage(
     condition = position.condition
     stage = STAGE_BY_CONDITION[condition]
     counts = position.counts
-    usage = _sum_usage(plan, finder.audience)
+    usage = sum_plan_usage(plan, finder.audience)
     next_path = _find_next_path(plan, position, finder.audience)
     return StageDescription(
         stage=stage,
@@ -72,7 +72,7 @@ def describe_plan_stage(
     )
 
 
-def _sum_usage(plan: IssueId, audience: Audience) -> Usage:
+def sum_plan_usage(plan: IssueId, audience: Audience) -> Usage:
     state = audience.state
     runs = AGENT_RUNS.of(state)
     review = PLAN_REVIEWS.of(state).get(plan)

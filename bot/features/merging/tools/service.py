@@ -84,7 +84,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     audience = _make_audience(caller)
     listing = MergeListing({}, ())
     if not arguments.only_request:
-        listing = await _fetch_listing(item, audience, caller.ports.github.send)
+        listing = await fetch_listing_at_once(item, audience, caller.ports.github.send)
     command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
     waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
     _refuse_stray_waivers(waived, listing, audience)
@@ -218,7 +218,7 @@ async def request_merge(
         raise UserMistake(MERGING_OFF_MESSAGE)
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
-    listing = await _fetch_listing(item, audience, send)
+    listing = await fetch_listing_at_once(item, audience, send)
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
@@ -272,7 +272,8 @@ def _refuse_stray_waivers(
         )
 
 
-async def _fetch_listing(item: IssueId, audience: Audience, send: Send) -> MergeListing:
+async def fetch_listing_at_once(item: IssueId, audience: Audience, send: Send) -> MergeListing:
+    """Fetch what a merge of ``item`` would take, with the calls to GitHub side by side."""
     reads = ReadRound(send, lambda coroutines: asyncio.gather(*coroutines))
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
     return await fetch_merge_listing(item, audience, reads)
