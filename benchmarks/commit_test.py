@@ -90,7 +90,7 @@ async def _test_with_runner(tester: CommitTester, target: CheckoutTarget) -> flo
     surroundings = await gather_surroundings(
         tester.parts, REPOSITORY, target.base.remote, target.commit, siblings=()
     )
-    if failure := await tester.test(target, surroundings):
+    if failure := (await tester.run(target, surroundings)).failure:
         raise SystemExit(f"{failure.ending.detail}\n{failure.ending.output}")
     return time.perf_counter() - began
 

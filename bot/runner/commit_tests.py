@@ -94,7 +94,7 @@ class CommitTester:
             add_to_log(self.log, f"=== the files of {target.commit[:12]} have passed already")
             return run
         add_to_log(self.log, f"=== a fresh checkout of {target.commit[:12]}")
-        run = await self._run(target, surroundings, with_tests=True)
+        run = await self.run(target, surroundings)
         if run.failure is None:
             _remember_pass(marker, run)
         return run
@@ -105,15 +105,10 @@ class CommitTester:
         """Return the run in which ``target`` has passed, if it is remembered."""
         return _read_pass(await self._locate_pass_marker(target, surroundings))
 
-    async def test(
+    async def run(
         self, target: CheckoutTarget, surroundings: Surroundings, *, with_tests: bool = True
-    ) -> CommandFailure | None:
-        """Run the set-up on ``target``, and the tests if ``with_tests``. Return the failure, if there is one."""
-        return (await self._run(target, surroundings, with_tests=with_tests)).failure
-
-    async def _run(
-        self, target: CheckoutTarget, surroundings: Surroundings, *, with_tests: bool
     ) -> SuiteRun:
+        """Run the set-up on ``target``, and the tests if ``with_tests``."""
         async with self.check_out(target, surroundings) as (_, job):
             failure = await run_set_up(job, surroundings)
             return await run_test_commands(job) if with_tests and not failure else SuiteRun(failure)

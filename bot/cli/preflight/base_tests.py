@@ -8,7 +8,7 @@ from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import EcosError
 from bot.features.preflight.report import BaseTest
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.blame.base import describe_failed_command, run_checks_on_base
+from bot.runner.blame.base import describe_failed_command, run_suite_on_base
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.parts import RunnerParts
@@ -62,7 +62,7 @@ class BaseTester:
         test = BaseTest(profile.name, base.repository, base.branch)
         earlier = self._tested.get((profile.name, base.repository))
         if earlier and earlier.is_recent and (earlier.profile, earlier.base) == (profile, base):
-            if earlier.test.is_running or earlier.test.outcome == "passed":
+            if earlier.test.is_running or earlier.test.outcome in ("passed", "no-test"):
                 return
             test = earlier.test
         tested = _TestedBase(profile, base, replace(test, is_running=True))
@@ -94,13 +94,15 @@ class BaseTester:
             clone = parts.workspaces.get_clone(base.remote)
             base = replace(base, commit=await clone.fetch_tip(base.remote, base.branch))
             log = parts.folder.get_base_branch_files(base.repository).log
-            failure = await run_checks_on_base(
+            run = await run_suite_on_base(
                 replace(parts, report=lambda _: None),
                 base,
                 log,
                 with_tests=not tested.profile.tests_first,
             )
-        if failure is None:
+        if run.failure is None and run.report.had_no_test:
+            return replace(tested.test, outcome="no-test", detail="", log=str(log))
+        if run.failure is None:
             return replace(tested.test, outcome="passed", detail="", log=str(log))
-        command = describe_failed_command(failure).command
+        command = describe_failed_command(run.failure).command
         return replace(tested.test, outcome="failed", detail=command, log=str(log))

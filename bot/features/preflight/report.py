@@ -84,7 +84,7 @@ class BaseTest:
     profile: str
     repository: str
     branch: str
-    outcome: Literal["passed", "failed", "not-run"] | None = None
+    outcome: Literal["passed", "failed", "not-run", "no-test"] | None = None
     """How the last run on this commit ended, if one has."""
     is_running: bool = False
     detail: str = ""
@@ -94,7 +94,7 @@ class BaseTest:
 
     @property
     def has_problem(self) -> bool:
-        return self.outcome in ("failed", "not-run")
+        return self.outcome in ("failed", "not-run", "no-test")
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, FailedCommand
 from bot.runner.agents.log import add_to_log
-from bot.runner.commit_tests import CommandFailure, CommitTester
+from bot.runner.commit_tests import CommandFailure, CommitTester, SuiteRun
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
@@ -20,7 +20,20 @@ async def run_checks_on_base(
     with_tests: bool,
     siblings: Sequence[Sibling] | None = None,
 ) -> CommandFailure | None:
-    """Run the set-up on ``base``, and the tests if ``with_tests``. Return the failure, or ``None`` if it passes.
+    """Return the failure of :func:`run_suite_on_base`, or ``None`` if it passes."""
+    run = await run_suite_on_base(parts, base, log, with_tests=with_tests, siblings=siblings)
+    return run.failure
+
+
+async def run_suite_on_base(
+    parts: RunnerParts,
+    base: BaseCommit,
+    log: Path,
+    *,
+    with_tests: bool,
+    siblings: Sequence[Sibling] | None = None,
+) -> SuiteRun:
+    """Run the set-up on ``base``, and the tests if ``with_tests``.
 
     An earlier pass does not count, since the question is whether the base works now. Raises Outage, OSError and
     CannotStart. Without ``siblings``, it fetches the newest.
@@ -29,7 +42,7 @@ async def run_checks_on_base(
     add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
     tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log)
     target = CheckoutTarget("base", base.branch, base.commit, base)
-    return await tester.test(target, surroundings, with_tests=with_tests)
+    return await tester.run(target, surroundings, with_tests=with_tests)
 
 
 async def gather_base_surroundings(

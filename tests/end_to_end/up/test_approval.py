@@ -147,3 +147,11 @@ async def test_approval_names_the_reviewer_and_says_that_its_program_is_missing(
         page = await read_page(up, f"/drafts/{draft}")
     assert f"codex reviews the work of {AGENT}" in page
     assert "The reviewer codex cannot start" in page
+
+
+@pytest.mark.long
+async def test_base_without_any_test_is_a_warning(laptop):
+    laptop.install("check", "echo 'no tests ran in 0.01s'; exit 5")
+    write_profile(laptop, test=["check"])
+    async with propose_split(laptop):
+        assert "No test ran for noor/app on main" in (await laptop.run("doctor"))[1]
