@@ -113,7 +113,7 @@ def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsy
     page = Visitor(night, "anna").html(night.path)
     assert printed.startswith(f"\nWorth a look:\n  {second} ")
     assert printed.count("Test passed: make\n") == page.count("✓ Tests passed") == 1
-    assert page.index("test_vat") < page.index("Merge order")
+    assert page.index("test_vat") < page.index("What Merge will do")
     assert "`test_shop.py`" in printed
     assert night.read_review().verdicts[0].item.name == second
 

@@ -8,6 +8,8 @@ from bot.dashboard.cache import PageCache
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher
 from bot.dashboard.review.diffs import reveal_hidden_characters
+from bot.dashboard.review.outlook import try_fetch_listing
+from bot.dashboard.review.overview import build_overview
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
 from bot.dashboard.review.rows import CommitRow, PullRow, UnchangedRow, build_pull_row
 from bot.dashboard.translation import message
@@ -72,7 +74,15 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         fit_proofs(row)
     review.verdicts = list_verdicts(rows)
     is_plan = plan in viewer.audience.work.masters
-    return {**to_plain(review), "is_plan": is_plan, "longest": MAX_ANSWER_LENGTH}
+    overview = await build_overview(
+        plan, review, await try_fetch_listing(plan, viewer, parts), viewer
+    )
+    return {
+        **to_plain(review),
+        "overview": to_plain(overview),
+        "is_plan": is_plan,
+        "longest": MAX_ANSWER_LENGTH,
+    }
 
 
 def _find_item(item: NamedItem, viewer: Viewer) -> IssueId:

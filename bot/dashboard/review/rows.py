@@ -33,6 +33,8 @@ class IssueRow(IssueReview):
 @dataclass(kw_only=True)
 class PullRow(PullReview):
     issues: Sequence[IssueRow]
+    branch: str = ""
+    base_branch: str = ""
     may_read_code: bool = False
     may_ask: bool = False
     may_merge: bool = False

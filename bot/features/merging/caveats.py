@@ -48,6 +48,15 @@ class MergeCaveat:
     why: CaveatKind
 
 
+def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
+    """Return the warnings about ``pulls`` that need no call to GitHub."""
+    return [
+        *list_pulls_with_weakened_tests(pulls, state),
+        *list_pulls_with_ignored_failures(pulls, state),
+        *list_unfinished_pulls(pulls, state),
+    ]
+
+
 def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` that is still to be changed or tested."""
     return [MergeCaveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]

@@ -6,11 +6,9 @@ from dataclasses import field
 from bot.features.merging.caveats import (
     MergeCaveat,
     list_missing_issues,
-    list_pulls_with_ignored_failures,
     list_pulls_with_remarks,
     list_pulls_with_unread_commands,
-    list_pulls_with_weakened_tests,
-    list_unfinished_pulls,
+    list_stored_caveats,
 )
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
@@ -131,9 +129,7 @@ async def fetch_merge_listing(
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (
-        *list_pulls_with_weakened_tests(pulls, state),
-        *list_pulls_with_ignored_failures(pulls, state),
-        *list_unfinished_pulls(pulls, state),
+        *list_stored_caveats(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),
         *await fetch_drop_caveats(pulls, state, send),

@@ -91,7 +91,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
         assert "Half merged" in shown
     review = Visitor(desk, "anna").html(locate("review", desk))
     assert "whose merge turned a default branch red" in review
-    assert commit in review.partition("Merge order")[0]
+    assert commit in review.partition("What Merge will do")[0]
     assert has_harmful_landing(desk.id(desk.plan), view(desk).work)
 
     set_main_status(desk, "success")
