@@ -44,6 +44,7 @@ class LineComment(Comment):
     """The value of ``line`` when the comment was written."""
     original_start_line: int | None = None
     """The value of ``start_line`` when the comment was written."""
+    original_commit_id: str = ""
     side: str | None = None
     subject_type: str | None = None
     diff_hunk: str | None = None

@@ -90,3 +90,8 @@ class Span:
 
 TextLookup = Callable[[TextId], str | None]
 """A function that returns a text of the side table by its id, or ``None`` once the text is erased."""
+
+
+def read_span(span: Span, get_text: TextLookup) -> str:
+    """Return the words that ``span`` refers to, or an empty string once their text is erased."""
+    return (get_text(span.text) or "")[span.start : span.end]

@@ -14,7 +14,12 @@ from bot.github.objects import GitHubAccount, GitHubShape, Id, parse_shape, to_i
 from bot.github.own.authorship import AuthorshipResolver, ObservedChange, ObservedText, TrueAuthor
 from bot.github.own.rival_detector import MarkSighting, RivalDetector
 from bot.github.own.seal import SEAL_PREFIX, find_seal
-from bot.github.own.write_keys import WriteKeyBuilder, build_edit_key, split_issues_path
+from bot.github.own.write_keys import (
+    WriteKeyBuilder,
+    build_edit_key,
+    parse_pull_path,
+    split_issues_path,
+)
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import GitHubReaction
 from bot.github.writes.marker import blank_counted_commands_mark
@@ -303,7 +308,7 @@ class AuthorRewriter:
 
 
 def parse_observed_text(json_object: object) -> ObservedText | None:
-    """Parse ``json_object`` as an issue or a comment of a thread, or return None.
+    """Parse ``json_object`` as an issue, or a comment in a thread or on a line, or return None.
 
     Pull requests and reviews give None, since ecos writes neither.
     """
@@ -313,7 +318,8 @@ def parse_observed_text(json_object: object) -> ObservedText | None:
         return None
     if json_object.get("pull_request") or "head" in json_object:
         return None
-    is_comment = bool(fields.issue_url)
+    on_line = "diff_hunk" in json_object
+    is_comment = on_line or bool(fields.issue_url)
     seal = find_seal((fields.body if is_comment else strip_sections(fields.body)) or "")
     return ObservedText(
         by=fields.user.id,
@@ -322,6 +328,7 @@ def parse_observed_text(json_object: object) -> ObservedText | None:
         comment=is_comment,
         created=to_instant(fields.created_at),
         seal=seal,
+        on_line=on_line,
     )
 
 
@@ -330,6 +337,8 @@ def find_item_ref(json_object: object) -> IssueRef | None:
     match json_object:
         case {"issue_url": str(address)}:
             location = split_issues_path(address)
+        case {"pull_request_url": str(address), "diff_hunk": _}:
+            return parse_pull_path(address)
         case {"repository_url": str(address), "number": int(number)}:
             location = split_issues_path(f"{address}/issues/{number}")
         case _:

@@ -35,18 +35,23 @@ class ObservedText:
     """Whether the text is a comment and not the item's body."""
     created: Instant
     seal: Seal | None
+    on_line: bool = False
+    """Whether the comment is on a line of a diff. GitHub numbers those separately."""
 
     @property
     def journal_entry(self) -> PostedText:
         """The record that stands for this text in the journal."""
         name = f"{'comment' if self.comment else 'issue'} {self.id}"
+        if self.on_line:
+            name = f"line {name}"
         return PostedText(name, self.created, str(self.item.repo.casefold()))
 
     @property
     def write_paths(self) -> tuple[str, ...]:
         """The ends of the API paths to which ecos would have sent this text."""
-        thread = f"issues/{self.item.number}/comments"
-        return (thread, f"issues/comments/{self.id}") if self.comment else ("issues",)
+        resource = "pulls" if self.on_line else "issues"
+        thread = f"{resource}/{self.item.number}/comments"
+        return (thread, f"{resource}/comments/{self.id}") if self.comment else ("issues",)
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,7 +132,7 @@ class AuthorshipResolver:
             return True
         state = self.state()
         repository = state.resolve_repository_name(text.item.repo) if text.comment else None
-        if repository is None:
+        if repository is None or text.on_line:
             return False
         return (
             find_maintained_comment(IssueId(repository.snapshot.id, text.item.number), state)

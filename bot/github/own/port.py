@@ -10,7 +10,7 @@ from bot.github.own.attribution import AuthorRewriter, find_item_ref, parse_obse
 from bot.github.own.authorship import AuthorshipResolver
 from bot.github.own.journal import OwnWriteJournal
 from bot.github.own.seal import append_seal
-from bot.github.own.write_keys import split_issues_path
+from bot.github.own.write_keys import parse_pull_path, split_issues_path
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reconcile import read_date_header
@@ -47,7 +47,7 @@ class AttributingGitHub:
         location = _find_text_destination(call)
         if (
             location
-            and location[1] != "issues"
+            and location[1].startswith("issues/")
             and (mark := attribution.rival_detector.make_mark())
         ):
             call = _add_writer_mark_to_call(call, mark, location[0])
@@ -223,9 +223,12 @@ def _find_text_destination(call: Call) -> tuple[RepoName, str] | None:
     """Return the repository and the rest of the path if ``call`` writes a whole text, that is a comment or a
     new issue, and otherwise None.
     """
-    location = (
-        split_issues_path(call.path) if call.is_write and "body" in (call.body or ()) else None
-    )
+    if not call.is_write or "body" not in (call.body or ()):
+        return None
+    parent_path, _, resource = call.path.rpartition("/")
+    if resource == "comments" and (pull := parse_pull_path(parent_path)):
+        return pull.repo, f"pulls/{pull.number}/comments"
+    location = split_issues_path(call.path)
     return (
         location if location and (location[1] == "issues" or "/comments" in location[1]) else None
     )

@@ -10,6 +10,7 @@ from bot.github.port import Call
 from bot.vocabulary import IssueRef, RepoName
 
 _ISSUES_PATH = re.compile(r"/repos/([^/]+)/([^/]+)/(issues(?:/.*)?)\Z")
+_PULL_PATH = re.compile(r"/repos/([^/]+)/([^/]+)/pulls/([0-9]+)\Z")
 _RELATED_ITEM_FIELDS = ("sub_issue", "parent_issue", "blocked_by", "blocking")
 
 
@@ -19,6 +20,12 @@ def split_issues_path(address: str) -> tuple[RepoName, str] | None:
     """
     match = _ISSUES_PATH.search(address)
     return match and (RepoName(unquote(match[1]), unquote(match[2])), match[3])
+
+
+def parse_pull_path(address: str) -> IssueRef | None:
+    """Return the pull request that has the path or URL ``address``, or None."""
+    match = _PULL_PATH.search(address)
+    return match and IssueRef(RepoName(unquote(match[1]), unquote(match[2])), int(match[3]))
 
 
 def build_edit_key(body: str) -> str:

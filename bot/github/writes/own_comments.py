@@ -22,6 +22,7 @@ from bot.github.writes.classify import (
 )
 from bot.github.writes.marker import find_marker
 from bot.github.writes.task import WriteTask
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.link import Origin
 from bot.vocabulary import CommentId, Instant, UserId
 
@@ -78,27 +79,35 @@ def build_thread_path(task: WriteTask) -> str:
     return f"{build_repository_path(task)}/issues/{task.action.item.number}"
 
 
+def build_comments_path(task: WriteTask, kind: CommentKind = CommentKind.COMMENT) -> str:
+    """Return the REST path of the comments in the task's thread, or of those on the lines of its pull request."""
+    resource = "issues" if kind is CommentKind.COMMENT else "pulls"
+    return f"{build_repository_path(task)}/{resource}/{task.action.item.number}/comments"
+
+
 def build_comment_path(task: WriteTask, comment: CommentId) -> str:
     """Return the REST path of ``comment``, which is in the thread of the task's item."""
     return path_of(task.repo, Origin(task.action.item, comment))
 
 
 async def find_own_comments(
-    task: WriteTask, accepts_marker: Callable[[str | None], bool], since: Instant | None
+    task: WriteTask,
+    accepts_marker: Callable[[str | None], bool],
+    since: Instant | None,
+    kind: CommentKind = CommentKind.COMMENT,
 ) -> Found | PermanentRefusal | RetryLater:
     """Fetch the App's comments in the task's thread whose marker passes ``accepts_marker``.
 
     If ``since`` is given, GitHub is asked only for comments that changed at that time or later, with an
     allowance for clock skew.
     """
-    call = Call(
-        task.installation, "GET", f"{build_thread_path(task)}/comments", (("per_page", "100"),)
-    )
+    call = Call(task.installation, "GET", build_comments_path(task, kind), (("per_page", "100"),))
     if since is not None:
         call = add_since_filter(call, Instant(since - MAX_CLOCK_SKEW_MS))
 
     def parse_own_comments(body: Any) -> list[FetchedComment]:
-        comments = map(_convert_comment, parse_shape(body, list[ThreadComment], "comments"))
+        listed = parse_shape(body, list[ThreadComment], "comments")
+        comments = (_convert_comment(comment, kind) for comment in listed)
         return [
             comment
             for comment in comments
@@ -143,18 +152,18 @@ async def delete_comments(
     return DeletedComments(deleted_count)
 
 
-def parse_comment(body: Any) -> FetchedComment:
+def parse_comment(body: Any, kind: CommentKind = CommentKind.COMMENT) -> FetchedComment:
     """Parse the body of GitHub's response as one comment. Raises Outage if it is not a comment."""
-    return _convert_comment(parse_shape(body, ThreadComment, "a comment"))
+    return _convert_comment(parse_shape(body, ThreadComment, "a comment"), kind)
 
 
-def _convert_comment(comment: ThreadComment) -> FetchedComment:
+def _convert_comment(comment: ThreadComment, kind: CommentKind) -> FetchedComment:
     author = comment.user.id if comment.user else None
     created_at = to_instant(comment.created_at)
     pinned = comment.pin is not None
     edited = comment.updated_at not in (None, comment.created_at)
     return FetchedComment(
-        id=CommentId(comment.id),
+        id=make_comment_id(kind, comment.id),
         at=created_at,
         author=author,
         body=comment.body or "",

@@ -3,9 +3,12 @@
 https://docs.github.com/rest/issues/comments
 """
 
+from collections.abc import Awaitable, Callable
+
 from bot.errors import BrokenInvariant
 from bot.github.port import Call
 from bot.github.writes.classify import (
+    CallResult,
     CallSuccess,
     PermanentRefusal,
     RetryLater,
@@ -25,7 +28,7 @@ from bot.github.writes.own_comments import (
     DeletedComments,
     Found,
     build_comment_path,
-    build_thread_path,
+    build_comments_path,
     delete_comments,
     find_own_comments,
     parse_comment,
@@ -44,10 +47,37 @@ from bot.github.writes.task import (
     WriteTask,
 )
 from bot.record.action import Reply, WithdrawOwnComment
+from bot.record.comment import CommentKind
 from bot.vocabulary import Instant
 
+FindPosted = Callable[[WriteTask], Awaitable[Found | PermanentRefusal | RetryLater]]
+CreateComment = Callable[[WriteTask, str], Awaitable[CallResult]]
 
-async def post_reply(task: WriteTask) -> WriteResult:
+
+async def find_posted_replies(
+    task: WriteTask, kind: CommentKind = CommentKind.COMMENT
+) -> Found | PermanentRefusal | RetryLater:
+    """Fetch the comments that earlier attempts of this task have posted."""
+    marker = build_reply_marker(task.id)
+    return await find_own_comments(
+        task,
+        lambda comment_marker: comment_marker == marker,
+        task.tries.unlogged or task.tries.first,
+        kind,
+    )
+
+
+async def create_thread_comment(task: WriteTask, body: str) -> CallResult:
+    call = Call(task.installation, "POST", build_comments_path(task), body={"body": body})
+    return await send_and_classify(task, call, parse_comment)
+
+
+async def post_reply(
+    task: WriteTask,
+    *,
+    find: FindPosted = find_posted_replies,
+    create: CreateComment = create_thread_comment,
+) -> WriteResult:
     """Post the task's text as a comment, unless an earlier attempt turns out to have posted it already.
 
     Raises BrokenInvariant if the task has no text.
@@ -55,7 +85,7 @@ async def post_reply(task: WriteTask) -> WriteResult:
     if task.text is None:
         raise BrokenInvariant(f"reply {task.id} has no text")
     if task.tries.uncertain or task.tries.unlogged is not None:
-        search = await find_posted_replies(task)
+        search = await find(task)
         if not isinstance(search, Found):
             return postpone_or_give_up(task, search)
         if search.comments:
@@ -67,9 +97,7 @@ async def post_reply(task: WriteTask) -> WriteResult:
     marker = build_reply_marker(task.id)
     if isinstance(task.action, Reply) and task.action.reports_failure:
         marker += FAILURE_MARK + build_counted_commands_mark(task.action.counted)
-    body = {"body": append_marker(task.text, marker)}
-    call = Call(task.installation, "POST", f"{build_thread_path(task)}/comments", body=body)
-    response = await send_and_classify(task, call, parse_comment)
+    response = await create(task, append_marker(task.text, marker))
     if not isinstance(response, CallSuccess):
         return classify_failure_with_quiet_period(task, response)
     return WritePerformed(
@@ -82,12 +110,12 @@ async def post_reply(task: WriteTask) -> WriteResult:
     )
 
 
-async def settle_reply(task: WriteTask) -> SettleResult:
+async def settle_reply(task: WriteTask, *, find: FindPosted = find_posted_replies) -> SettleResult:
     """Look for a posted reply again, and delete the duplicates that ecos has posted.
 
     A reply that a person deleted stays deleted.
     """
-    search = await find_posted_replies(task)
+    search = await find(task)
     if not isinstance(search, Found):
         return postpone_or_give_up(task, search)
     deletion = await delete_comments(task, sort_comment_to_keep_first(task, search)[1:])
@@ -95,16 +123,6 @@ async def settle_reply(task: WriteTask) -> SettleResult:
         FinalCheckResult(deletion.count)
         if isinstance(deletion, DeletedComments)
         else postpone_or_give_up(task, deletion)
-    )
-
-
-async def find_posted_replies(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
-    """Fetch the comments that earlier attempts of this task have posted."""
-    marker = build_reply_marker(task.id)
-    return await find_own_comments(
-        task,
-        lambda comment_marker: comment_marker == marker,
-        task.tries.unlogged or task.tries.first,
     )
 
 

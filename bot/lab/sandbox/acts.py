@@ -189,6 +189,12 @@ class Review:
     body: str
     at_line: bool = False
     verdict: str = "commented"
+    path: str = ""
+    """The file of a comment on a line. Without it, the comment is on a made-up first line of README.md."""
+    line: int = 1
+    side: str = "RIGHT"
+    commit: str = ""
+    """The commit in which ``line`` is counted, if that is not the newest."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -256,6 +256,11 @@ ROUTES = (
         takes="direction since sort",
     ),
     Route("GET", _L, comments.show_review_comment, _PULLS),
+    Route(
+        "POST", _P + "/comments", comments.create_review_comment, _PULLS_WRITE, creates=True,
+        act=acts.Review, takes="body commit_id line path side",
+    ),
+    Route("DELETE", _L, comments.delete, _PULLS_WRITE, act=acts.DeleteComment),
     *_reactions(_L, _PULLS, _PULLS_WRITE),
 )  # fmt: skip
 

@@ -59,11 +59,26 @@ class RepairCause(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
+class LinePlace:
+    """The line of a diff that a remark is about."""
+
+    commit: str
+    """The commit at which the diff ends."""
+    path: Span
+    line: int
+    on_base: bool
+    """Whether the line was deleted, and so is counted in the file as it was before the change."""
+    code: Span
+    """The text of the line."""
+
+
+@dataclass(frozen=True, slots=True)
 class RepairInstruction:
     """The words that somebody wrote after ``/ecos repair``, if they were written elsewhere than on the pull request."""
 
     by: ClaimHolder
     words: Span
+    place: LinePlace | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -55,6 +55,7 @@ from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merg
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
+    RepairState,
     Request,
     find_issue_for_repair,
     get_repair_state,
@@ -64,12 +65,14 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import IssueId, Permission
+from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.graph import find_reachable
 from bot.work.status import build_work_for_readers
 from bot.work.stops import find_stopped_plan, has_own_stop
 
 TEXTS = MessageTemplates(__file__)
+REMARK_KEY_PREFIX = "remark:"
+"""Begins the key of a request from the review page. That page limits their number itself."""
 MAX_WISHES_PER_PULL = 20
 """The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
 
@@ -153,18 +156,14 @@ def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
     ]
 
 
-def _stops_merge(pull: IssueId, speaker: Speaker, state: State) -> bool:
-    """Return whether ``pull`` waits for a merge that was asked for before the command was written."""
+def _stops_merge(pull: IssueId, request: Request, state: State) -> bool:
+    """Return whether ``pull`` waits for a merge that was asked for before ``request`` was written."""
     found = find_merge_request(pull, state) if is_awaiting_merge(pull, state) else None
-    return found is not None and speaker.at >= found[0].informed_second
+    return found is not None and request.written >= found[0].informed_second
 
 
 def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Record a request to repair an agent's pull request.
-
-    A person's request also resets the count of repairs, and ends the issue's waits for a person unless its
-    time or money is used up.
-    """
+    """Record a request to repair an agent's pull request."""
     state = situation.known
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
@@ -188,16 +187,35 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         issue=named_issue,
     )
     repair = get_repair_state(pull, state)
-    with_wishes = [earlier for earlier in repair.requests if earlier.wish][-MAX_WISHES_PER_PULL:]
+    with_wishes = [
+        earlier
+        for earlier in repair.requests
+        if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
+    ][-MAX_WISHES_PER_PULL:]
     kept_requests = (
         earlier
         for earlier in repair.requests
         if earlier.flaw is not RepairReason.ASKED
+        or earlier.key.startswith(REMARK_KEY_PREFIX)
         or (earlier in with_wishes if earlier.wish else earlier.issue != named_issue)
     )
     repair = replace(repair, requests=(*kept_requests, request))
     if by_agent:
         return CommandAnswer(None, (RepairNoted(pull, repair),))
+    readers = speaker.repository.id if speaker.repository else None
+    return admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
+
+
+def admit_request(
+    pull: IssueId, repair: RepairState, situation: Situation, *, login: str, readers: RepoId | None
+) -> CommandAnswer:
+    """Store ``repair``, whose last request the person ``login`` has just made in the repository ``readers``.
+
+    That resets the count of repairs, and ends the issue's waits for a person unless its time or money is used up.
+    """
+    state = situation.known
+    request = repair.requests[-1]
+    named_issue = request.issue
     count_facts = build_count_facts(reset_count_for_request(repair), pull, state)
     issue = find_issue_for_repair(pull, state)
     if named_issue and named_issue != issue:
@@ -205,15 +223,13 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
             count_facts += (StopLifted(issue),)
         issue = named_issue
-    reply = RepairStopsMerge() if _stops_merge(pull, speaker, state) else None
-    if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
+    reply = RepairStopsMerge() if _stops_merge(pull, request, state) else None
+    if issue is None or issue.repo != pull.repo:  # The person's rights there are not known.
         return CommandAnswer(reply, count_facts)
     if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
         return CommandAnswer(RepairWaits(issue), count_facts)
-    lift_facts = lift_holds_for_repair_request(
-        issue, speaker.provenance.login, state, situation.now
-    )
-    work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
+    lift_facts = lift_holds_for_repair_request(issue, login, state, situation.now)
+    work = build_work_for_readers(state, readers)
     is_stopped = find_stopped_plan(issue, work) is not None
     return CommandAnswer(
         PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts)
@@ -271,11 +287,16 @@ def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> It
     if not item:
         return
     for pull in _list_candidate_pulls(item, state):
-        yield from list_repair_read_keys(pull, state)
-        if issue := find_issue_for_repair(pull, state):
-            work = build_work_for_readers(state, None)
-            for part in (item, issue):
-                yield from map(make_item_key, find_reachable(part, work.find_containing_items))
+        yield from list_request_read_keys(item, pull, state)
+
+
+def list_request_read_keys(item: IssueId, pull: IssueId, state: State) -> Iterator[str]:
+    """Yield the state keys that a request to repair ``pull`` reads, if it names ``item``."""
+    yield from list_repair_read_keys(pull, state)
+    if issue := find_issue_for_repair(pull, state):
+        work = build_work_for_readers(state, None)
+        for part in (item, issue):
+            yield from map(make_item_key, find_reachable(part, work.find_containing_items))
 
 
 def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:

@@ -3,7 +3,7 @@
 Their rule runs after the rule that records branches, since it reads the branches.
 """
 
-from bot.features.claims.repairs import commands, facts, tracking, watcher
+from bot.features.claims.repairs import commands, facts, remark_comments, remarks, tracking, watcher
 from bot.features.claims.repairs.events import EVENTS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
@@ -14,9 +14,10 @@ REPAIRING = Feature(
     folds=facts.FOLDS,
     tables=(REPAIRS, MERGED_PULL_MAKERS),
     message_renderers=commands.MESSAGE_RENDERERS,
-    log_descriptions=facts.LOG_DESCRIPTIONS,
-    rules=(tracking.track_repairs, watcher.decide_recount),
+    log_descriptions=(*facts.LOG_DESCRIPTIONS, remarks.LOG_DESCRIPTION),
+    write_kinds=(remark_comments.WRITE_KIND,),
+    rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks),
     workers=(watcher.RepairWatcher,),
-    decision_inputs=(tracking.NEEDS, commands.NEEDS),
+    decision_inputs=(tracking.NEEDS, commands.NEEDS, remarks.NEEDS),
     event_sources=(EVENTS,),
 )

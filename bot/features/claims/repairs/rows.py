@@ -62,6 +62,8 @@ class ReviewRow(TypedDict):
     """The former value of ``start_line``, once a later commit has changed the commented lines."""
     on_base: NotRequired[bool]
     """Whether the lines are counted in the file as it was before the change."""
+    commit: NotRequired[str]
+    """The commit in whose diff ``line`` is counted, for a remark from the review page."""
     hunk: NotRequired[str]
     """The diff up to the last commented line."""
     cut: NotRequired[bool]
@@ -74,6 +76,8 @@ def format_comment_location(review: ReviewRow) -> str:
     location = review["path"]
     if last:
         location += f":{first}-{last}" if first else f":{last}"
+    if commit := review.get("commit"):
+        location += f" in commit {commit[:12]}"
     if review.get("on_base"):
         location += " (before the change)"
     if review.get("original_line"):

@@ -2,13 +2,17 @@
 
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rows import ReviewRow
+from bot.github.evidence.job_log import clean_output
 from bot.messaging.events.formats import format_timestamp
+from bot.record.text import read_span
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import (
+    LinePlace,
     find_issue_for_repair,
     list_open_repair_requests,
     list_requests_of_other_issues,
 )
+from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import IssueId
 
 
@@ -40,5 +44,17 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
         )
         if request.issue:
             row["issue"] = str(caller.format_item_name(request.issue))
+        if wish.place:
+            _add_place(row, wish.place, caller)
         rows.append(row)
     return rows
+
+
+def _add_place(row: ReviewRow, place: LinePlace, caller: Caller) -> None:
+    row["path"] = strip_invisible_characters(read_span(place.path, caller.get_stored_text))
+    row["path_origin"] = "agent"  # Only an agent's pull request takes remarks.
+    row["line"] = place.line
+    row["commit"] = place.commit
+    row["hunk"] = clean_output(read_span(place.code, caller.get_stored_text))
+    if place.on_base:
+        row["on_base"] = True

@@ -12,10 +12,11 @@ from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.model.records import VERDICTS, Comment, Issue, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.shapes.anchors import build_anchor
 from bot.lab.sandbox.shapes.issue import comment as comment_shape
 from bot.lab.sandbox.shapes.issue import issue as issue_shape
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.shapes.pull import pull_request, review_comment
+from bot.lab.sandbox.shapes.pull import branch_of, pull_request, review_comment
 from bot.lab.sandbox.shapes.pull import review as review_shape
 from bot.record.comment import CommentKind, make_comment_id, split_comment_id
 from bot.vocabulary import CommentId, Instant, ItemKind
@@ -78,6 +79,9 @@ def create_review_comment(store: Store, by: By, item: Issue, now: Instant, act: 
     store, review = _reviewed(store, by, item, now, replace(act, verdict="commented"))
     number = split_comment_id(review.id)[1]
     made = replace(review, id=make_comment_id(CommentKind.REVIEW_COMMENT, number))
+    if act.path:
+        anchor = build_anchor(store, store.repositories[item.at.repo], branch_of(item), act)
+        made = replace(made, anchor=anchor, commit=act.commit or made.commit)
     store = _touched(store.with_comment(made), item, now)
     effect = _effect(store, "comment-created", made, by)
     happenings = _happenings(store, by, replace(review, body=""), "submitted")

@@ -3,12 +3,13 @@
 from collections.abc import Callable
 from dataclasses import replace
 
+from bot.lab.sandbox.acts import Review
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes import comments
 from bot.lab.sandbox.endpoints.issues import pull_at
 from bot.lab.sandbox.endpoints.listing import Keys, ordered, since
 from bot.lab.sandbox.model.records import Comment
-from bot.lab.sandbox.model.refusal import not_found
+from bot.lab.sandbox.model.refusal import invalid, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.issue import comment as shape
@@ -101,6 +102,27 @@ def create(call: Call) -> Outcome:
     made = comments.create_comment(call.store, call.by, item, call.now, body)
     one = made.store.comments[CommentId(made.effect.id)]
     return changed(made, 201, shape(made.store, one))
+
+
+def create_review_comment(call: Call) -> Outcome:
+    resource = "PullRequestReviewComment"
+    pull = pull_at(call)
+    line = call.body.get("line")
+    if not isinstance(line, int):
+        raise invalid(resource, "line")
+    act = Review(
+        by=call.store.users[call.by.user].login,
+        repo=call.store.full_name(call.repo),
+        number=pull.at.number,
+        body=call.text("body", resource),
+        path=call.text("path", resource),
+        line=line,
+        side=str(call.body.get("side", "RIGHT")),
+        commit=call.text("commit_id", resource),
+    )
+    made = comments.create_review_comment(call.store, call.by, pull, call.now, act)
+    comment = made.store.comments[CommentId(made.effect.id)]
+    return changed(made, 201, review_comment(made.store, comment))
 
 
 def update(call: Call) -> Outcome:

@@ -167,6 +167,16 @@ class Issue:
 
 
 @dataclass(frozen=True, slots=True)
+class DiffAnchor:
+    """The line on which a review comment was written. ``hunk`` is the diff up to that line."""
+
+    path: str
+    line: int
+    side: str
+    hunk: str
+
+
+@dataclass(frozen=True, slots=True)
 class Comment:
     """At most one comment of an issue has a ``pin``. A review has a ``verdict``, and the ``commit`` that it is of."""
 
@@ -182,6 +192,7 @@ class Comment:
     resolved: bool = False
     verdict: str = "commented"
     commit: str | None = None
+    anchor: DiffAnchor | None = None
 
 
 Target = IssueId | CommentId

@@ -1,4 +1,4 @@
-"""Pull requests, their reviews, and comments on diffs. Each such comment is on line 1."""
+"""Pull requests, their reviews, and comments on diffs."""
 
 from dataclasses import replace
 
@@ -8,6 +8,7 @@ from bot.lab.sandbox.model.merging import conflicts, is_behind, is_unstable, mis
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.shapes.anchors import follow_line
 from bot.lab.sandbox.shapes.issue import issue, page_of, rollup
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, repository
@@ -178,7 +179,24 @@ def review_comment(store: Store, one: Comment) -> Json:
             "updated_at": iso(one.updated_at),
             "reactions": rollup(store, one.id, url),
         }
+        | _describe_anchor(store, one)
     )
+
+
+def _describe_anchor(store: Store, comment: Comment) -> Json:
+    anchor = comment.anchor
+    if anchor is None or comment.commit is None:
+        return {}
+    head = branch_of(store.issues[comment.on]).head
+    line = follow_line(store, anchor, comment.commit, head)
+    return {
+        "path": anchor.path,
+        "side": anchor.side,
+        "diff_hunk": anchor.hunk,
+        "line": line,
+        "original_line": anchor.line,
+        "commit_id": head if line else comment.commit,
+    }
 
 
 def _common(store: Store, one: Comment) -> Json:

@@ -1,0 +1,125 @@
+"""Turns the remarks that a person sends from the review page into requests for a repair."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.repairs.commands import (
+    REMARK_KEY_PREFIX,
+    RepairRefused,
+    admit_request,
+    list_request_read_keys,
+)
+from bot.features.claims.repairs.remark_comments import PostRemark
+from bot.frozen import dataclass, replace
+from bot.orchestrator.inputs.command_answer import build_submitter_provenance
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.fact import Fact, TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.snapshots import Actor
+from bot.record.text import Span
+from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.repairs import (
+    LinePlace,
+    RepairInstruction,
+    Request,
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+)
+from bot.state.model import State
+from bot.vocabulary import IssueId, Permission
+
+
+@dataclass(frozen=True, slots=True)
+class SentRemark:
+    words: Span
+    place: LinePlace | None
+    issue: IssueId | None
+    """The issue whose work it is about, or None for the whole pull request."""
+    thread: IssueId | None
+    """Where to post it, or None if GitHub gets it in another way."""
+
+
+@kind("remarks-submitted")
+class RemarksSubmitted(FeatureInbound):
+    """A person sends remarks on the pull request ``item``. They are one event, so that no repair begins between two."""
+
+    item: IssueId
+    by: Actor
+    remarks: tuple[SentRemark, ...]
+
+
+def takes_remarks(pull: IssueId, state: State) -> bool:
+    """Return whether an agent can be asked to repair ``pull``."""
+    return is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None
+
+
+def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:
+    """Record a request for each remark, as ``/ecos repair`` would, and post the remarks on GitHub."""
+    if not isinstance(inbound, RemarksSubmitted):
+        return EMPTY_DECISION
+    pull = inbound.item
+    if refusal := _find_refusal(inbound, situation):
+        return Decision((TerminalCommandAnswered((refusal,)),))
+    requests = _build_requests(inbound, situation)
+    facts: list[Fact] = []
+    messages: list[Message] = []
+    for issue in dict.fromkeys(request.issue for request in requests):
+        repair = get_repair_state(pull, situation.known)
+        of_issue = (request for request in requests if request.issue == issue)
+        repair = replace(repair, requests=(*repair.requests, *of_issue))
+        answer = admit_request(pull, repair, situation, login=inbound.by.login, readers=pull.repo)
+        facts += answer.facts
+        messages += filter(None, [answer.message])
+        situation = situation.with_facts_applied(answer.facts)
+    posts = tuple(
+        PostRemark(remark.thread, inbound.by.login, remark.words, remark.place, remark.issue)
+        for remark in inbound.remarks
+        if remark.thread
+    )
+    return Decision((*facts, TerminalCommandAnswered(tuple(messages))), posts)
+
+
+def _find_refusal(inbound: RemarksSubmitted, situation: Situation) -> Message | None:
+    right = build_submitter_provenance(inbound.by, inbound.item.repo, situation).right
+    if not right.is_at_least(Permission.TRIAGE):
+        return MistakeNoted(MistakeKind.NOT_PERMITTED, None, "repair", "triage")
+    return None if takes_remarks(inbound.item, situation.known) else RepairRefused(inbound.item)
+
+
+def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Request]:
+    requests = []
+    for position, remark in enumerate(inbound.remarks):
+        is_joint = remark.issue and find_joined_pull(remark.issue, situation.known) == inbound.item
+        request = Request(
+            key=f"{REMARK_KEY_PREFIX}{situation.cause}:{position}",
+            at=situation.now,
+            written=situation.now,
+            wish=RepairInstruction(ClaimHolder(login=inbound.by.login), remark.words, remark.place),
+            issue=remark.issue if is_joint else None,
+        )
+        requests.append(request)
+    return requests
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, RemarksSubmitted):
+        for item in sorted({remark.issue or inbound.item for remark in inbound.remarks}):
+            yield from list_request_read_keys(item, inbound.item, state)
+
+
+def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
+    if isinstance(inbound, RemarksSubmitted):
+        yield inbound.by
+
+
+NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize)
+LOG_DESCRIPTION = LogDescription(
+    RemarksSubmitted,
+    lambda sent, log: f"{sent.by.login} sent remarks on {log.format_item(sent.item)}",
+)
