@@ -38,6 +38,9 @@ from tests.lab.sandbox.client import private_key
 from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
+from tests.time_zone import set_time_zone
+
+set_time_zone("UTC0")
 
 STATE_HOME_VARIABLE = "XDG_STATE_HOME"
 LONG = os.environ.get("ECOS_LONG") == "1"

@@ -184,6 +184,8 @@ class Page:
     """
     menu: int | None = None
     """The page's position in the navigation, if it is listed there."""
+    on_laptop: bool = True
+    """Whether the navigation lists the page on a laptop too. If not, the footer leads there."""
     operators: bool = False
     """Whether the page is only for operators. Others get 403."""
     action: Callable[[Viewer, Request], Awaitable[None]] | None = None

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
@@ -12,6 +13,7 @@ from starlette.responses import HTMLResponse, Response
 
 from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.translation import Translations
+from bot.system.local_time import to_local_time
 from bot.vocabulary import Language
 from bot.work.texts import TEXTS
 
@@ -39,6 +41,12 @@ class PageFrame:
     incomplete: bool = False
     live: bool = False
     confirmation: str = ""
+    is_laptop: bool = False
+
+    def format_time(self, iso_time: str) -> str:
+        """Format a time to the minute. Only on a laptop does the server know the viewer's zone."""
+        moment = datetime.fromisoformat(iso_time)
+        return f"{to_local_time(moment) if self.is_laptop else moment:%Y-%m-%d %H:%M}"
 
 
 @cache

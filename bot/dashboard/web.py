@@ -24,6 +24,7 @@ from bot.config.dashboard import (
 from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, FormNotice
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
+from bot.dashboard.laptop import is_on_laptop
 from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
 from bot.dashboard.page import (
     BotParts,
@@ -369,6 +370,7 @@ class Dashboard:
             csrf=self.cookies.build_csrf_token(session.id) if session else "",
             sign_in=self.settings.client_id and f"/sign-in?{urlencode({'next': current_url})}",
             language=self.parts.state.policy.language,
+            is_laptop=is_on_laptop(self.settings, self.parts),
         )
 
 

@@ -26,6 +26,7 @@ from bot.cli.output.formatting import (
     wants_json,
 )
 from bot.cli.output.markdown import show_markdown, show_table
+from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import GITHUB_API, read_variables_with_defaults
 from bot.errors import Misconfigured, UserMistake
@@ -115,9 +116,10 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     cost = f", {_format_cost(row)}" if row.dollars else ""
     yield f"{row.name}: {state}{', and planning a split' if row.is_planning else ''}"
     if row.obstacle:
-        yield f"  {row.obstacle}"
+        yield f"  {localize_times(row.obstacle)}"
     elif row.paused and row.paused_until:  # An older bot sends no obstacle.
-        yield f"  {runs.explain_automatic_pause(row.name, row.paused, row.paused_until)}"
+        pause = runs.explain_automatic_pause(row.name, row.paused, row.paused_until)
+        yield f"  {localize_times(pause)}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     if row.review_seconds:
         yield f"  of which reviews: {_format_reviews(row)}"

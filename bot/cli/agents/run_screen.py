@@ -6,7 +6,6 @@ import time
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
-from datetime import UTC, datetime
 
 from rich.constrain import Constrain
 from rich.live import Live
@@ -20,6 +19,7 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
+from bot.cli.output.times import format_local_time, localize_times
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt import AttemptExecutor
 from bot.runner.parts import RunnerEvent
@@ -59,10 +59,10 @@ def print_event(redact: Callable[[str], str], event: RunnerEvent) -> None:
 
 
 def _format_event(event: RunnerEvent) -> str:
-    clock_time = datetime.fromtimestamp(event.at / 1000, UTC).astimezone().strftime("%H:%M:%S")
+    clock_time = format_local_time(event.at, "%H:%M:%S")
     detail = collapse_whitespace(event.detail)
     if event.event in ("idle", "notice"):
-        return f"{clock_time}  {substitute_program_name(detail)}"
+        return f"{clock_time}  {substitute_program_name(localize_times(detail))}"
     description = {
         "claimed": f"claimed for attempt {event.attempt} in slot {event.slot}",
         "resumed": f"resumed in slot {event.slot}",
@@ -111,7 +111,7 @@ def build_slot_table(runner: AgentRunner) -> Table:
         row = (
             _format_attempt_row(attempt)
             if attempt
-            else ("", "", "idle", "", "", runner.idle_message)
+            else ("", "", "idle", "", "", localize_times(runner.idle_message))
         )
         table.add_row(*map(build_cell, (str(slot), *row)))
     return table

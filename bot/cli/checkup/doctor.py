@@ -39,6 +39,7 @@ from bot.cli.client.service import (
     runs_with_user_token,
 )
 from bot.cli.output.formatting import format_count, show_result
+from bot.cli.output.times import localize_times
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import get_ledger_path, get_settings_path
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
@@ -122,7 +123,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick
     text = substitute_program_name(
         redact("\n".join(_render_findings(findings, everything=everything)))
     )
-    show_result({"passed": passed, "findings": rows}, [text])
+    show_result({"passed": passed, "findings": rows}, [localize_times(text)])
     return 0 if passed else 1
 
 

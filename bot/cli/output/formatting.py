@@ -12,6 +12,7 @@ from typing import Any
 import click
 from immutables import Map
 
+from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
 from bot.text.bot_address import is_hidden_character
@@ -75,7 +76,7 @@ def warn_if_stale(staleness: str | None) -> None:
     With ``--json`` nothing is printed, since the JSON has a field for that.
     """
     if staleness and not wants_json():
-        print_safe_text(f"This may be out of date: {staleness}", err=True)
+        print_safe_text(f"This may be out of date: {localize_times(staleness)}", err=True)
 
 
 def show_result(result: object, lines: Iterable[str] = ()) -> None:
@@ -104,8 +105,8 @@ def collapse_whitespace(text: str) -> str:
 
 
 def truncate_to_minute(stamp: str) -> str:
-    """Shorten an ISO 8601 time in UTC to whole minutes. An empty string stays empty."""
-    return stamp and f"{stamp[:16]}Z"
+    """Shorten an ISO 8601 time in UTC to whole minutes, in local time. An empty string stays empty."""
+    return stamp and localize_times(f"{stamp[:16]}Z")
 
 
 def format_count(count: int, noun: str) -> str:

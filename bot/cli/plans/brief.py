@@ -15,6 +15,7 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import show_table
+from bot.cli.output.times import format_local_time, localize_times
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.awareness.needs import (
     Entry,
@@ -26,7 +27,7 @@ from bot.features.awareness.needs import (
 from bot.features.awareness.ranking import format_silence_command, list_signals, list_silences
 from bot.features.awareness.signal import FIGURE_NAMES
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import format_day, format_minute
+from bot.orchestrator.say.wording import format_minute
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant
@@ -59,7 +60,9 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         now = ledger.state.recorded_at
         start = Instant(0) if since is None else parse_since_option(since, now)
         if now and wall_clock() - now > DAY:
-            print_safe_text(f"As of {format_minute(now)}, when the log ends.", err=True)
+            print_safe_text(
+                f"As of {localize_times(format_minute(now))}, when the log ends.", err=True
+            )
         else:  # Some waits end, or become too long, without a new entry.
             audience = replace(audience, now=max(now, wall_clock()))
         report = fetch_bot_report(environment)
@@ -98,7 +101,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
     """Return the table row for ``entry``: its rule, since when it applies, and its description."""
-    since = format_day(entry.since) if entry.since else ""
+    since = format_local_time(entry.since, "%Y-%m-%d") if entry.since else ""
     return entry.rule, since, describe_entry(entry, audience, more)
 
 

@@ -26,6 +26,7 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown
+from bot.cli.output.times import localize_times
 from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
@@ -105,7 +106,7 @@ def status_command(
         first, *rows = _render_overview(build_overview(ledger.state), ledger, report)
         show_all = everything or not is_stdout_terminal()
         shown = (line for line, is_notable in rows if show_all or is_notable)
-        print_safe_text("\n".join((first[0], *shown)))
+        print_safe_text(localize_times("\n".join((first[0], *shown))))
         show_plans(_build_plan_report(ledger).list_plans(), unfold=everything)
         warn_if_stale(staleness)
 
@@ -300,7 +301,7 @@ def _show_item(ledger: LedgerView, item: IssueId, show_all: bool) -> None:
 def _render_item_details(row: ItemStatus, ledger: LedgerView) -> Iterator[str]:
     """Yield the item's pending actions, its undecided causes, and the log entry that last changed it."""
     for pending in row.pending:
-        due = f", due {format_timestamp(pending.due)}" if pending.due else ""
+        due = f", due {localize_times(format_timestamp(pending.due))}" if pending.due else ""
         yield f"to be done: {pending.kind} ({pending.action}), tried {pending.attempts} times{due}"
     for cause in row.waiting:
         reason = f"parked: {cause.parked}" if cause.parked else "not decided yet"

@@ -10,6 +10,7 @@ from bot.cli.client.ledger import LedgerView, open_ledger_view
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
+from bot.cli.output.times import localize_times
 from bot.cli.plans.turns import TurnRow, list_turn_rows, print_turns
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
@@ -72,7 +73,7 @@ def _explain_cause(cause: str, events: tuple[CauseEvent, ...], ledger: LedgerVie
     story = CauseNarrator(LogDescriber(ledger.build_audience()), ledger.history)
     yield cause
     for entry, lines in story.describe_entries(events):
-        yield f"\nentry {entry.index}, {format_timestamp(entry.recorded_at)}: {next(lines)}"
+        yield f"\nentry {entry.index}, {localize_times(format_timestamp(entry.recorded_at))}: {next(lines)}"
         yield from (f"    {line}" for line in lines)
     yield from (f"\n{line}" for line in story.describe_pending_state(cause))
 

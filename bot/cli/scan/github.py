@@ -8,13 +8,13 @@ import re
 from dataclasses import replace
 from urllib.parse import urlsplit
 
+from bot.cli.output.times import format_local_time
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.github.reader import find_repository_in_path, is_repository_blocked
 from bot.github.spending.response_times import MAX_RESPONSE_TIME, ResponseTimes
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
 from bot.system.network.failures import has_remedy
 from bot.vocabulary import Duration, Instant, RepoName
@@ -123,7 +123,7 @@ class ReadOnlyGitHub:
         is_used_up = answer.headers.get("x-ratelimit-remaining") == "0"
         if is_last_try or is_used_up or until - now > MAX_RATE_LIMIT_WAIT:
             advice = (
-                f"run the scan again after {format_timestamp(Instant(until + MINUTE))[11:16]} UTC"
+                f"run the scan again after {format_local_time(Instant(until + MINUTE), '%H:%M')}"
             )
             if self.token_source:
                 raise RateLimited(f"GitHub's rate limit is used up: {advice}")

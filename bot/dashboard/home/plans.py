@@ -16,6 +16,8 @@ from bot.features.awareness.needs import (
 )
 from bot.features.awareness.reviews import count_doubtful_issues
 from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
+from bot.features.awareness.stage.description import describe_plan_stage
+from bot.features.awareness.stage.finder import StageFinder
 from bot.features.checks.issue_review import name_item
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.wording import format_day
@@ -47,7 +49,9 @@ def summarize_plans(viewer: Viewer, *, as_json: bool) -> Iterator[SummarizedPlan
         yield SummarizedPlan(plan, activities[master], plan.build_summary(prediction))
 
 
-def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSignal]) -> PlanRow:
+def build_plan_row(
+    summarized: SummarizedPlan, all_signals: Sequence[AwarenessSignal], stages: StageFinder
+) -> PlanRow:
     plan = summarized.plan
     progressed_at = summarized.activity.progressed_at
     drafts = OPEN_DRAFTS.of(plan.audience.state).values()
@@ -57,6 +61,7 @@ def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSi
         last_progress=format_day(progressed_at) if progressed_at else None,
         risk=_assess_plan_risk(plan, summarized.summary, all_signals),
         drafts=len(build_draft_rows(plan.master, plan.viewer)) if has_draft else 0,
+        stage=describe_plan_stage(plan.master, stages, plan.language),
     )
 
 

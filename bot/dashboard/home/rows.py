@@ -9,6 +9,7 @@ from bot.dashboard.runs.rows import ProfileRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.first_steps import FirstSteps, PlanFileOffers
 from bot.dashboard.starting.preflight import BaseTestNotice
+from bot.features.awareness.stage.description import StageDescription
 from bot.features.checks.review_data import NamedItem
 from bot.vocabulary import IssueId
 
@@ -124,6 +125,7 @@ class PlanRow:
     last_progress: str | None
     risk: PlanRisk | None
     drafts: int
+    stage: StageDescription | None
 
 
 @dataclass(frozen=True)
@@ -154,6 +156,14 @@ class Overview:
 
 
 @dataclass(frozen=True)
+class Failures:
+    """How much ecos itself could not do. The page of the queues has the details."""
+
+    parked_events: int = 0
+    writes: int = 0
+
+
+@dataclass(frozen=True)
 class HomeActions:
     """What one viewer can start, stop or mend now. It is not cached."""
 
@@ -164,3 +174,4 @@ class HomeActions:
     paused: list[ProfileRow]
     base_tests: list[BaseTestNotice]
     today: str
+    failures: Failures

@@ -109,6 +109,6 @@ def _build_note_row(note: Note) -> PageData:
 
 
 PAGES = (
-    Page("/agents", message("Agents"), "agents.html", _show_agents, menu=20),
+    Page("/agents", message("Agents"), "agents.html", _show_agents, menu=20, on_laptop=False),
     Page("/sessions/{session}", message("Session"), "session.html", _show_session),
 )

@@ -175,6 +175,7 @@ PAGES = (
         "deliveries.html",
         _show_deliveries,
         menu=60,
+        on_laptop=False,
         operators=True,
     ),
     Page(

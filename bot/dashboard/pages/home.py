@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.dashboard.cache import PageCache
+from bot.dashboard.home.failures import count_failures
 from bot.dashboard.home.needs import (
     MAX_ROWS_PER_GROUP,
     NEED_GROUPS,
@@ -33,6 +34,7 @@ from bot.features.awareness.needs import (
 )
 from bot.features.awareness.ranking import list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS
+from bot.features.awareness.stage.finder import StageFinder
 from bot.orchestrator.say.wording import format_day
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -56,6 +58,7 @@ async def show_home(viewer: Viewer, request: Request) -> PageData:
         paused=await list_paused_profiles(viewer, parts),
         base_tests=list_base_test_notices(viewer, parts),
         today=format_day(parts.now()),
+        failures=count_failures(viewer, parts),
     )
     return {**cached["overview"], **to_plain(needs), **to_plain(actions)}
 
@@ -88,7 +91,8 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
         claims=_list_external_agent_claims(viewer),
         plans_to_review=list_plans_to_review((summarized.plan for summarized in plans), entries),
     )
-    masters = [plan.summary | to_plain(build_plan_row(plan, all_signals)) for plan in plans]
+    stages = StageFinder(audience, viewer.live)
+    masters = [plan.summary | to_plain(build_plan_row(plan, all_signals, stages)) for plan in plans]
     return {
         "overview": to_plain(overview) | {"masters": masters},
         "needs": group_needs(viewer, entries),

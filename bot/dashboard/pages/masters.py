@@ -34,6 +34,7 @@ from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.record.plain import to_plain
 from bot.state.repo_settings import find_master_issues
+from bot.system.local_time import to_local_time
 from bot.vocabulary import Index, Instant, IssueId
 
 PLAN_VIEWS = ("tree", "board", "graph")
@@ -296,6 +297,8 @@ def _parse_master_and_time(viewer: Viewer, request: Request) -> tuple[IssueId, I
             if moment.isdecimal() and len(moment) > len("20260302")
             else datetime.fromisoformat(moment)
         )
+        if request.query.get("zone") == "local":
+            when = to_local_time(when)
         milliseconds = 1000 * max(1, int(when.replace(tzinfo=when.tzinfo or UTC).timestamp()))
     except (ValueError, OverflowError, OSError):
         raise UserMistake(

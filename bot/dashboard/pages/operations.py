@@ -162,8 +162,22 @@ async def _show_replicas(_: Viewer, request: Request) -> PageData:
 
 
 PAGES = (
-    Page("/queues", message("Queues"), "queues.html", _show_queues, menu=70, operators=True),
     Page(
-        "/replicas", message("Replicas"), "replicas.html", _show_replicas, menu=80, operators=True
+        "/queues",
+        message("Queues"),
+        "queues.html",
+        _show_queues,
+        menu=70,
+        on_laptop=False,
+        operators=True,
+    ),
+    Page(
+        "/replicas",
+        message("Replicas"),
+        "replicas.html",
+        _show_replicas,
+        menu=80,
+        on_laptop=False,
+        operators=True,
     ),
 )

@@ -171,6 +171,7 @@ PAGES = (
         "related.html",
         _show_related,
         menu=35,
+        on_laptop=False,
         action=_handle_verdict_form,
     ),
     Page(

@@ -59,7 +59,7 @@ class PlanFileOffers:
 
     rows: list[PageData]
     total: int
-    gaps: Sequence[object]
+    gaps: list[dict[str, str]]
     """The repositories whose files could not all be listed."""
 
 

@@ -1,0 +1,35 @@
+"""Shows times in the zone of this machine. JSON, the log and texts on GitHub keep UTC."""
+
+import re
+from datetime import UTC, datetime
+
+from bot.system.local_time import to_local_time
+from bot.vocabulary import Instant
+
+_QUOTE_OR_UTC_TIME = re.compile(
+    r"(`+).*?\1|(?P<minute>\d{4}-\d\d-\d\d[ T]\d\d:\d\d)(?P<seconds>:\d\d(?:\.\d+)?)?(?:Z| UTC)\b"
+)
+
+
+def localize_times(sentence: str) -> str:
+    """Rewrite the times in one of ecos's own sentences, which may come from a bot in another zone.
+
+    Each gets its offset, so that it can be pasted into ``--at``. What stands in backticks is somebody's text.
+    """
+    return _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence)
+
+
+def _localize_match(match: re.Match[str]) -> str:
+    try:
+        moment = to_local_time(datetime.fromisoformat(f"{match['minute']}Z"))
+    except ValueError:  # a quotation, or no real date
+        return match[0]
+    if not moment.utcoffset():
+        return match[0]
+    text = moment.isoformat(" ", "minutes")
+    return f"{text[:16]}{match['seconds'] or ''}{text[16:]}"
+
+
+def format_local_time(instant: Instant, pattern: str) -> str:
+    """Format ``instant`` by a pattern of ``strftime``."""
+    return to_local_time(datetime.fromtimestamp(instant / 1000, UTC)).strftime(pattern)

@@ -1,0 +1,85 @@
+"""What the dashboard shows on a laptop: its menu, its home page and its times."""
+
+import re
+from dataclasses import replace
+from datetime import datetime
+
+import pytest
+
+from bot.config.dashboard import AnonymousAccess, DashboardSettings
+from bot.config.dashboard_memory import DashboardMemory
+from bot.dashboard.web import Dashboard
+from bot.record.action import WithdrawOwnComment
+from bot.record.inbound import ItemRefreshSweepDue
+from bot.record.payload import Parked, PermanentWriteRefusal, Received
+from bot.state.fold.refusals import record_refusal
+from bot.vocabulary import CommentId
+from tests.dashboard.night_harness import Work, play_night
+from tests.dashboard.visitor import Visitor, build_dashboard_parts
+from tests.features.claims.harness import AgentHarness
+from tests.time_zone import in_paris as in_paris
+
+
+def open_on_laptop(harness, folder, **changes):
+    memory = DashboardMemory(folder / "dashboard.json")
+    settings = DashboardSettings(0, open=AnonymousAccess.EVERYTHING, memory=memory, **changes)
+    visitor = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
+    visitor.client.base_url = "http://localhost"
+    return visitor
+
+
+def list_links(page, element):
+    return re.findall('href="(.*?)"', re.search(f"<{element}.*?</{element}>", page, re.DOTALL)[0])
+
+
+def test_pages_for_servers_move_to_the_footer_only_on_a_laptop(tmp_path):
+    harness = AgentHarness()
+    laptop = open_on_laptop(harness, tmp_path)
+    shared = open_on_laptop(harness, tmp_path, url="https://plans.example.org")
+
+    assert list_links(laptop.html("/"), "nav") == ["/", "/map", "/runs", "/activity"]
+    assert list_links(laptop.html("/"), "footer")[1:] == ["/agents", "/related", "/deliveries"]
+    assert "single replica" in laptop.html("/replicas")
+    assert "/deliveries" in list_links(shared.html("/"), "nav")
+
+
+def test_laptop_shows_and_reads_local_times_and_its_json_keeps_utc(tmp_path, in_paris):
+    harness = AgentHarness()
+    harness.says("anna", "WAZAA#31", "Part of #29")
+    laptop = open_on_laptop(harness, tmp_path)
+    at = datetime.fromisoformat(re.findall('datetime="(.*?Z)"', laptop.html("/activity"))[0])
+    past = "/masters/gerivdb/WAZAA/29?at=2001-07-01T12:00"
+
+    assert f">{at.astimezone():%Y-%m-%d %H:%M}<" in laptop.html("/activity")
+    assert f">{at:%Y-%m-%d %H:%M}<" in Visitor(harness).html("/activity")
+    assert laptop.json(past)["as_of"] == "2001-07-01T12:00:00Z"
+    assert laptop.json(f"{past}&zone=local")["as_of"] == "2001-07-01T10:00:00Z"
+
+
+def test_home_tells_only_the_operator_of_a_parked_event_and_a_refused_write(tmp_path):
+    harness = AgentHarness()
+    harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")
+    harness.propose(Parked("sweep:7/7", "trouble"), "sweep:7/7")
+    harness.course = replace(harness.course, kept=1)
+    harness.die()
+    harness.settle()
+    write = WithdrawOwnComment(harness.id("WAZAA#29"), CommentId(1))
+    record_refusal(harness.state, write, PermanentWriteRefusal(403, ""))
+
+    page = open_on_laptop(harness, tmp_path).html("/")
+
+    assert '"/queues">ecos could not handle 1 event.' in page
+    assert '"/queues">1 write to GitHub has failed.' in page
+    assert Visitor(harness, "rita").json("/")["failures"] == {"parked_events": 0, "writes": 0}
+
+
+@pytest.mark.long
+def test_home_after_a_night_has_only_the_needs_and_the_plans_with_their_stage(tmp_path):
+    night = play_night([Work("Store"), Work("Sum")])
+    night.says("anna", night.plan, "/ecos track")
+
+    page = open_on_laptop(night, tmp_path).html("/")
+
+    assert re.findall('<h2 id="(.*?)"', page)[:2] == ["needs", "plans"]
+    assert "2 of 2 ready for review" in page
+    assert "Agents at work" not in page
