@@ -19,6 +19,7 @@ from bot.dashboard.page import (
     format_iso_time,
 )
 from bot.dashboard.proposals import forms as draft_forms
+from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
@@ -323,6 +324,8 @@ FORM_HANDLERS: dict[
     "/actions/answer": _handle_answer,
     "/actions/confirm": _handle_confirmation,
     **draft_forms.DRAFT_BUTTONS,
+    VIEWED_ROUTE: handle_viewed,
+    READ_ROUTE: handle_read,
     "/actions/pause": partial(_handle_pause, paused=True),
     "/actions/resume": partial(_handle_pause, paused=False),
 }

@@ -62,7 +62,9 @@ from bot.dashboard.render import (
     render_json_response,
     serve_static_file,
 )
+from bot.dashboard.review import diff_pages
 from bot.dashboard.review import page as review
+from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
 from bot.dashboard.starting import preflight
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
@@ -86,7 +88,7 @@ MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
 """The limit for a plan or a proposal. It is more than they need, so that a text which is too long comes back."""
-_LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, *DRAFT_BUTTONS)
+_LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
@@ -103,6 +105,7 @@ def list_all_pages() -> tuple[Page, ...]:
         *activity.PAGES,
         *agents.PAGES,
         *deliveries.PAGES,
+        *diff_pages.PAGES,
         *drafts.PAGES,
         *ecosystem.PAGES,
         *home.PAGES,

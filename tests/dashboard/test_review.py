@@ -7,8 +7,8 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
-from bot.dashboard.review import page
-from bot.dashboard.review.diffs import MAX_LINE_LENGTH, MAX_LINES_PER_FILE, describe_files
+from bot.dashboard.review import diff_builder
+from bot.dashboard.review.diffs import MAX_LINE_LENGTH, MAX_LINES_PER_FILE, describe_file
 from bot.dashboard.web import Dashboard
 from bot.features.checks.review import describe_review
 from bot.features.runs import arguments as runs
@@ -171,7 +171,7 @@ def test_changes_requested_on_the_review_page_reach_the_agent_context():
     harness.deliver(harness.job())
     tom = Visitor(harness, "tom")
     form = parse_form_fields(tom.html(path_of(harness)), "/actions/changes")
-    assert "/actions/" not in Visitor(harness, "rita").html(path_of(harness))
+    assert "<textarea" not in Visitor(harness, "rita").html(path_of(harness))
 
     assert tom.post("/actions/changes", **form, text="Round half to even.").status_code == 303
     assert "changes requested" in tom.html(path_of(harness))
@@ -223,19 +223,20 @@ def test_diff_escapes_html_reveals_hidden_characters_and_explains_omitted_files(
 def test_huge_patch_and_overlong_line_are_truncated():
     patch = "@@ -0,0 +1,100000 @@" + "\n+line" * 100_000
     wide = "@@ -0,0 +1 @@\n+" + "x" * 100_000
-    huge, minified = describe_files(
+    huge, minified = map(
+        describe_file,
         [
             ChangedFile("huge.txt", "added", 100_000, 0, patch),
             ChangedFile("app.js", "added", 1, 0, wide),
-        ]
+        ],
     )
-    assert (len(huge["lines"]), huge["omitted"]) == (MAX_LINES_PER_FILE, "cut")
-    assert minified["lines"][1]["parts"] == [("", "x" * MAX_LINE_LENGTH)]
-    assert minified["omitted"] == "cut"
+    assert (len(huge.lines), huge.omitted) == (MAX_LINES_PER_FILE, "cut")
+    assert minified.lines[1].parts == (("", "x" * MAX_LINE_LENGTH),)
+    assert minified.omitted == "cut"
 
 
 def test_files_beyond_the_page_line_limit_are_listed_with_a_github_link(monkeypatch):
-    monkeypatch.setattr(page, "MAX_LINES_PER_PAGE", 3)
+    monkeypatch.setattr(diff_builder, "MAX_LINES_PER_PAGE", 3)
     harness = RunHarness()
     open_pull(harness, harness.issue, {"a.txt": "first\n", "b.txt": "second\n"})
     shown = Visitor(harness).html(path_of(harness))
@@ -283,7 +284,7 @@ def test_renamed_file_without_a_patch_is_reported_as_binary():
     moved = ChangedFile(
         filename="b.so", status="renamed", additions=0, deletions=0, previous_filename="a.so"
     )
-    assert describe_files([moved])[0]["omitted"] == "binary"
+    assert describe_file(moved).omitted == "binary"
 
 
 def test_review_lists_decisions_as_the_agents_escaped_words(capsys):

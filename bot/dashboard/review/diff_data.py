@@ -5,6 +5,7 @@ from typing import Literal
 
 LineKind = Literal["added", "removed", "context", "note"]
 Omission = Literal["binary", "by-github", "cut"]
+DiffScope = Literal["commit", "whole", "new"]
 FoldReason = Literal["lock", "generated"]
 
 
@@ -33,6 +34,8 @@ class FileDiff:
     lines: tuple[DiffLine, ...] = ()
     omitted: Omission | None = None
     """Why lines are left out."""
+    has_more_lines: bool = False
+    """Whether ecos has lines for which there was no room."""
     folded: FoldReason | None = None
     mark: str = ""
     """The name under which the viewer marks this change as viewed. It is another once the file changes."""
@@ -49,12 +52,14 @@ class Diff:
     """The pull request, as ``OWNER/REPO/NUMBER``."""
     commit: str
     """The commit whose files have the new lines."""
-    scope: Literal["commit", "whole", "new"]
+    scope: DiffScope
     address: str
     """The page that shows only this diff."""
     files: tuple[FileDiff, ...] = ()
     more_files: bool = False
     """Whether GitHub may have left out files."""
+    repeats_old_lines: bool = False
+    """Whether a diff of new changes has files with their earlier changes too."""
     deferred: bool = False
     """Whether the lines are only at ``address``. The files may then be unknown too."""
     loads_itself: bool = True

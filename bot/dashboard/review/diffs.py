@@ -4,13 +4,17 @@ It imports unidiff and Pygments only when it needs them, so that the bot starts 
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import cache, lru_cache
+from hashlib import sha256
 from itertools import islice
 from pathlib import PurePosixPath
+from threading import Lock
 from typing import TYPE_CHECKING
 
-from bot.dashboard.page import PageData
+from bot.bounded_cache import BoundedCache
+from bot.dashboard.review.diff_data import DiffLine, FileDiff, LineKind, Omission
+from bot.dashboard.review.word_changes import mark_changed_words
 from bot.github.files.comparison import ChangedFile
 from bot.text.bot_address import is_hidden_character
 
@@ -18,13 +22,14 @@ if TYPE_CHECKING:
     from pygments.lexer import Lexer
 
 MAX_LINES_PER_FILE = 1_000
-MAX_LINES_PER_DIFF = 3_000
+MAX_PARTS_PER_LINE = 200
+MAX_CACHED_LINE_BYTES = 24_000_000
 MAX_LINE_LENGTH = 1_000
 MAX_HIGHLIGHTED_LINE_LENGTH = 200
 """Each line is highlighted alone, and only if it is short: a lexer can take very long for a crafted text."""
 
 _UNUSUAL_CHARACTER = re.compile(r"([^\t\n -~])")
-_LINE_KINDS = {"+": "added", "-": "removed", " ": "context"}
+_LINE_KINDS: dict[str, LineKind] = {"+": "added", "-": "removed", " ": "context"}
 _TOKEN_STYLES = (
     ("Token.Comment", "comment"),
     ("Token.Keyword", "keyword"),
@@ -37,25 +42,39 @@ _TOKEN_STYLES = (
 )
 
 
-def describe_files(files: Iterable[ChangedFile]) -> list[PageData]:
-    """Describe each file with its first lines. This is slow: call it off the event loop."""
-    described = []
-    lines_left = MAX_LINES_PER_DIFF
-    for file in files:
-        lines, omitted = _read_patch(file, min(lines_left, MAX_LINES_PER_FILE))
-        lines_left -= len(lines)
-        described.append(
-            {
-                "path": reveal_hidden_characters(file.filename),
-                "previous_path": reveal_hidden_characters(file.previous_filename or "") or None,
-                "status": file.status,
-                "additions": file.additions,
-                "deletions": file.deletions,
-                "lines": lines,
-                "omitted": omitted,
-            }
-        )
-    return described
+def _estimate_bytes(lines: tuple[DiffLine, ...]) -> int:
+    pieces = sum(120 + 2 * len(piece) for line in lines for _, piece in line.parts)
+    return pieces + 250 * (len(lines) + 1)
+
+
+_cached_lines = BoundedCache[bytes, tuple[DiffLine, ...]](MAX_CACHED_LINE_BYTES, _estimate_bytes)
+_cache_lock = Lock()
+
+
+def count_patch_lines(file: ChangedFile) -> int:
+    return file.patch.count("\n") + 1 if file.patch else 0
+
+
+def describe_file(file: ChangedFile, max_lines: int = MAX_LINES_PER_FILE) -> FileDiff:
+    """Describe ``file`` with its first lines. These are slow: ask for them off the event loop."""
+    lines = _read_patch(file, max_lines) if file.patch and max_lines else ()
+    has_more_lines = count_patch_lines(file) > max_lines
+    omitted: Omission | None = None
+    if has_more_lines or file.patch == "" or any(line.cut for line in lines):
+        omitted = "cut"
+    elif not lines:
+        omitted = "by-github" if file.additions or file.deletions else "binary"
+    return FileDiff(
+        path=reveal_hidden_characters(file.filename),
+        filename=file.filename,
+        previous_path=reveal_hidden_characters(file.previous_filename or "") or None,
+        status=file.status,
+        additions=file.additions,
+        deletions=file.deletions,
+        lines=lines,
+        omitted=omitted,
+        has_more_lines=has_more_lines,
+    )
 
 
 def reveal_hidden_characters(text: str) -> str:
@@ -63,24 +82,25 @@ def reveal_hidden_characters(text: str) -> str:
     return "".join(part for _, part in _mark_hidden_characters("", text.replace("\r\n", "\n")))
 
 
-def _read_patch(file: ChangedFile, max_lines: int) -> tuple[list[PageData], str | None]:
-    """Return the lines to show, and why others are left out: ``binary``, ``by-github`` or ``cut``."""
+def _read_patch(file: ChangedFile, max_lines: int) -> tuple[DiffLine, ...]:
+    """Return the first lines of the file's patch, or none if it is malformed."""
     from unidiff.errors import UnidiffParseError  # noqa: PLC0415
 
-    if not file.patch:
-        if file.additions or file.deletions:
-            return [], "by-github"
-        return [], "binary"
+    key = sha256(ascii((file.filename, file.patch, max_lines)).encode()).digest()
+    with _cache_lock:
+        if cached := _cached_lines.get_and_renew(key):
+            return cached
     try:
-        lines = list(islice(_parse_patch_lines(file.filename, file.patch), max_lines + 1))
+        parsed = [*islice(_parse_patch_lines(file.filename, file.patch or ""), max_lines)]
     except UnidiffParseError:
-        return [], "by-github"
-    shown = lines[:max_lines]
-    is_cut = len(lines) > max_lines or any(line["cut"] for line in shown)
-    return shown, "cut" if is_cut else None
+        return ()
+    lines = mark_changed_words(parsed)
+    with _cache_lock:
+        _cached_lines.put(key, lines)
+    return lines
 
 
-def _parse_patch_lines(path: str, patch: str) -> Iterator[PageData]:
+def _parse_patch_lines(path: str, patch: str) -> Iterator[DiffLine]:
     from unidiff.patch import PatchSet  # noqa: PLC0415
 
     name = PurePosixPath(path)
@@ -93,23 +113,28 @@ def _parse_patch_lines(path: str, patch: str) -> Iterator[PageData]:
             for line in hunk:
                 text = line.value.removesuffix("\n").removesuffix("\r")
                 if line.line_type in _LINE_KINDS:
-                    numbers = {"old": line.source_line_no, "new": line.target_line_no}
-                    yield _describe_line(_LINE_KINDS[line.line_type], text, lexer) | numbers
-                elif text:
+                    kind = _LINE_KINDS[line.line_type]
+                    yield _describe_line(
+                        kind, text, lexer, old=line.source_line_no, new=line.target_line_no
+                    )
+                elif text.strip():
                     yield _describe_line("note", text.strip(), None)
 
 
-def _describe_line(kind: str, text: str, lexer: "Lexer | None") -> PageData:
-    """Describe one line of a diff. The key ``parts`` has its text as pairs of a style's name and a piece of text."""
+def _describe_line(
+    kind: LineKind,
+    text: str,
+    lexer: "Lexer | None",
+    *,
+    old: int | None = None,
+    new: int | None = None,
+) -> DiffLine:
     styled = _highlight_line(text[:MAX_LINE_LENGTH], lexer)
     parts = [part for style, piece in styled for part in _mark_hidden_characters(style, piece)]
-    return {
-        "kind": kind,
-        "old": None,
-        "new": None,
-        "parts": parts,
-        "cut": len(text) > MAX_LINE_LENGTH,
-    }
+    is_cut = len(text) > MAX_LINE_LENGTH or len(parts) > MAX_PARTS_PER_LINE
+    return DiffLine(
+        kind=kind, old=old, new=new, parts=tuple(parts[:MAX_PARTS_PER_LINE]), cut=is_cut
+    )
 
 
 def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
@@ -120,7 +145,7 @@ def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
         return [("", text)]
     pieces: list[tuple[str, str]] = []
     for _, token, value in lexer.get_tokens_unprocessed(f"{text}\n"):
-        style = _choose_style(str(token))
+        style = _choose_style(token)
         piece = value.removesuffix("\n")
         if pieces and pieces[-1][0] == style:
             piece = pieces.pop()[1] + piece
@@ -130,8 +155,8 @@ def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
 
 
 @cache
-def _choose_style(token: str) -> str:
-    return next((style for prefix, style in _TOKEN_STYLES if token.startswith(prefix)), "")
+def _choose_style(token: tuple[str, ...]) -> str:
+    return next((style for prefix, style in _TOKEN_STYLES if str(token).startswith(prefix)), "")
 
 
 def _mark_hidden_characters(style: str, text: str) -> Iterator[tuple[str, str]]:

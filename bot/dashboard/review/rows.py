@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from bot.dashboard.page import PageData
+from bot.dashboard.review.diff_data import Diff
 from bot.features.checks.review_data import DeliveryReview, IssueReview, PullReview, UnchangedIssue
 
 
@@ -16,7 +17,7 @@ class CommitRow:
     author: str = ""
     """The name in git, which anybody can choose."""
     merges: bool = False
-    diff: PageData | None = None
+    diff: Diff | None = None
 
 
 @dataclass(kw_only=True)
@@ -39,10 +40,12 @@ class PullRow(PullReview):
     may_ask: bool = False
     may_merge: bool = False
     is_being_merged: bool = False
-    diff: PageData | None = None
+    diff: Diff | None = None
     other_commits: list[CommitRow] = field(default_factory=list)
     more_commits: int = 0
     """The number of commits that GitHub left out."""
+    has_new_commits: bool = False
+    """Whether its head is another than at the viewer's last look."""
     shown_by_commit: bool = False
     """Whether the diffs of its commits show all of it."""
 

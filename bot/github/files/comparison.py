@@ -53,6 +53,8 @@ class ChangedFile(GitHubShape):
     patch: str | None = None
     """The hunks of the file's diff. GitHub leaves them out for binary files and large changes."""
     previous_filename: str | None = None
+    sha: str | None = None
+    """The id of the file's contents."""
 
 
 class CommitComparison(GitHubShape):
@@ -62,6 +64,7 @@ class CommitComparison(GitHubShape):
     commits: tuple[ComparedCommit, ...]
     """At most 250 commits, the oldest first."""
     files: tuple[ChangedFile, ...] = ()
+    merge_base_commit: CommitId | None = None
 
 
 def build_pull_commit_range_call(installation: InstallationId, repo: RepoName, number: int) -> Call:

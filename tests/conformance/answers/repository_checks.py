@@ -3,7 +3,7 @@
 from base64 import b64decode
 
 from bot.cli.scan.repositories import _parse_repository
-from bot.dashboard.review.diffs import describe_files
+from bot.dashboard.review.diffs import describe_file
 from bot.features.merging.branch_rules import list_merge_methods
 from bot.features.preflight.rights import check_token_scopes
 from bot.github import reader
@@ -95,9 +95,9 @@ async def check_commits(recording):
 async def check_comparison(recording):
     row = recording.body
     compared = comparison.read_comparison(recording.answer)
-    for shown, file in zip(describe_files(compared.files), row.get("files", ()), strict=True):
-        if file.get("patch") and shown["omitted"] != "cut":
-            kinds = [line["kind"] for line in shown["lines"]]
+    for shown, file in zip(map(describe_file, compared.files), row.get("files", ()), strict=True):
+        if file.get("patch") and shown.omitted != "cut":
+            kinds = [line.kind for line in shown.lines]
             assert kinds.count("added") == file["additions"]
             assert kinds.count("removed") == file["deletions"]
     change = changed_lines.count_changed_lines(compared.files)

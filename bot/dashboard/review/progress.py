@@ -1,0 +1,123 @@
+"""Remembers how far a viewer has read a review: the viewed files, and the heads at the last look."""
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from bot.dashboard.page import BotParts, NotFound, Request, Viewer
+from bot.dashboard.review.store import NoteKind, NoteStore
+from bot.dashboard.submitting import PageOutdated
+from bot.vocabulary import IssueId
+
+VIEWED_ROUTE = "/actions/viewed"
+READ_ROUTE = "/actions/read"
+MAX_MARKS = 5_000
+MAX_HEADS = 500
+_HASH = re.compile(r"[0-9a-f]{16,64}")
+
+
+@dataclass
+class _Look:
+    pull: IssueId
+    since: str = ""
+    """The head after which changes are new. If it is empty, the whole pull request is."""
+    shown: str = ""
+    """The head up to which the page of new changes has shown them."""
+
+
+@dataclass
+class _Progress:
+    marks: list[str] = field(default_factory=list)
+    """The oldest first."""
+    looks: list[_Look] = field(default_factory=list)
+
+
+_PROGRESS = NoteKind("progress", _Progress)
+
+
+class ReadingProgress:
+    """One viewer's progress through one review. Nothing is kept for a visitor who is not signed in."""
+
+    def __init__(self, parts: BotParts, viewer: Viewer, plan: IssueId) -> None:
+        self._store = parts.get_shared(NoteStore)
+        self._viewer = viewer
+        self._plan = plan
+
+    def load_marks(self) -> frozenset[str]:
+        return frozenset(self._load().marks)
+
+    def load_seen_heads(self) -> dict[IssueId, str]:
+        """Return for each pull request the head after which changes are new. It is empty before the first look."""
+        return {look.pull: look.since for look in self._load().looks if look.since}
+
+    def set_mark(self, mark: str, *, viewed: bool) -> None:
+        progress = self._load()
+        progress.marks = [other for other in progress.marks if other != mark]
+        if viewed:
+            progress.marks.append(mark)
+        self._save(progress)
+
+    def record_review(self, heads: Mapping[IssueId, str]) -> None:
+        """Note that the review was shown with ``heads``.
+
+        Only the first time counts as a look, since later ones may be reloads. What the page of new changes
+        has shown stays new until something newer arrives.
+        """
+        progress = self._load()
+        if not progress.looks:
+            progress.looks = [_Look(pull, head, head) for pull, head in heads.items()]
+        shown = {look.pull: look.shown for look in progress.looks}
+        if any(shown.get(pull) != head for pull, head in heads.items()):
+            for look in progress.looks:
+                look.since = look.shown
+        self._save(progress)
+
+    def record_new_changes(self, heads: Mapping[IssueId, str], *, are_read: bool) -> None:
+        """Note that the changes up to ``heads`` were shown, or that the viewer says that they are read."""
+        progress = self._load()
+        looks = {look.pull: look for look in progress.looks}
+        for pull, head in heads.items():
+            look = looks.setdefault(pull, _Look(pull))
+            look.shown = head
+            if are_read:
+                look.since = head
+        progress.looks = [*looks.values()]
+        self._save(progress)
+
+    def _load(self) -> _Progress:
+        return self._store.load(_PROGRESS, self._viewer, self._plan)
+
+    def _save(self, progress: _Progress) -> None:
+        newest = _Progress(progress.marks[-MAX_MARKS:], progress.looks[-MAX_HEADS:])
+        self._store.save(_PROGRESS, self._viewer, self._plan, newest)
+
+
+async def handle_viewed(viewer: Viewer, request: Request) -> None:
+    """Set or clear a file's mark. The button is named ``viewed`` or ``unviewed``, with the value ``PLAN@MARK``."""
+    form = request.form
+    plan, mark = _parse_item_and_hash(form.get("viewed") or form.get("unviewed", ""), viewer)
+    ReadingProgress(request.parts, viewer, plan).set_mark(mark, viewed="viewed" in form)
+
+
+async def handle_read(viewer: Viewer, request: Request) -> str:
+    """Mark the new changes as read, and lead to the review. The button's value is ``PLAN PULL@HEAD …``."""
+    plan_path, *pulls = request.form.get("read", "").split(" ", MAX_HEADS)
+    progress = ReadingProgress(request.parts, viewer, find_item_by_path(plan_path, viewer))
+    heads = dict(_parse_item_and_hash(pull, viewer) for pull in pulls)
+    progress.record_new_changes(heads, are_read=True)
+    return f"/review/{plan_path}"
+
+
+def _parse_item_and_hash(value: str, viewer: Viewer) -> tuple[IssueId, str]:
+    path, _, digest = value.partition("@")
+    if not _HASH.fullmatch(digest):
+        raise PageOutdated
+    return find_item_by_path(path, viewer), digest
+
+
+def find_item_by_path(path: str, viewer: Viewer) -> IssueId:
+    """Return the item ``OWNER/REPO/NUMBER``. Raises NotFound."""
+    names = path.split("/")
+    if len(names) != 3:
+        raise NotFound
+    return viewer.find_item(*names)
