@@ -68,7 +68,7 @@ def get_dashboard_memory_path(folder: Path) -> Path:
 
 
 def get_agent_output_path(folder: Path) -> Path:
-    """Return the path of the folder with the end of each run's output, which the dashboard shows."""
+    """Return the path of the folder with the output and the transcripts of runs, which the dashboard shows."""
     return folder / "agent-output"
 
 

@@ -111,6 +111,7 @@ class AttemptExecutor:
         self.claim.report_event(RunnerEvent(event="resumed" if self.job.resumed else "claimed"))
         work_task = asyncio.create_task(self._run_with_issue_lock())
         renewal_task = asyncio.create_task(self.claim.renew_forever())
+        transcript_task = asyncio.create_task(self.claim.transcript.send_forever())
         try:
             futures: list[asyncio.Future[Any]] = [work_task, renewal_task, self.claim.stopped]
             await asyncio.wait(futures, return_when=asyncio.FIRST_COMPLETED)
@@ -120,7 +121,7 @@ class AttemptExecutor:
                 await asyncio.wait([work_task], timeout=COST_REPORT_GRACE_SECONDS)
         finally:
             self.claim.activity = "ending"
-            await cancel_and_wait(work_task, renewal_task, repeat_seconds=5)
+            await cancel_and_wait(work_task, renewal_task, transcript_task, repeat_seconds=5)
         result = self.claim.stopped.result() if work_task.cancelled() else work_task.result()
         return self.claim.stopped.result() if self.claim.stopped.done() else result
 
@@ -132,8 +133,7 @@ class AttemptExecutor:
         try:
             while (lock := self._files.try_lock()) is None:  # noqa: ASYNC110 another process may hold it
                 await asyncio.sleep(0.05)
-            with closing(lock):
-                add_to_log(self._files.log, f"=== attempt {self.job.attempt}")
+            with closing(lock), self.claim.transcript.follow_log():
                 result = await self._run_catching_errors()
                 result = result._replace(
                     detail=self._parts.gather_secrets(self.job).mask(result.detail)

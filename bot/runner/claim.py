@@ -14,10 +14,10 @@ from bot.features.runs.operations import BEAT, END
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.log import read_log_tail
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner.transcript import TranscriptSender
 from bot.system.tasks import wait_for
 
 HEARTBEAT_INTERVAL_SECONDS = 2.0
@@ -70,6 +70,7 @@ class AttemptClaim:
         self.progress = supervise.ProgramProgress(self._on_agent_started)
         self.trial_progress = supervise.ProgramProgress()
         """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
+        self.transcript = TranscriptSender(parts, job)
         self.is_publishing = False
         self.unpublished_work_path = ""
         """The path of the workspace once it may have unpublished work, and empty otherwise."""
@@ -137,6 +138,7 @@ class AttemptClaim:
 
     async def end(self, result: AttemptResult) -> None:
         """Report the attempt's result to the bot, which then takes the issue back or waits for its pull request."""
+        await self.transcript.send_rest(timeout_seconds=2)
         profile_name = self._parts.profile.name
         token = self.job.token
         pull = result.pull_request
@@ -147,7 +149,7 @@ class AttemptClaim:
             self.seconds_used,
             self.dollars_spent,
             pull,
-            self._read_log_tail(),
+            self.transcript.tail,
             result.broke_off,
             result.give_back,
             result.delivered if self.job.takes_delivery else None,
@@ -164,10 +166,8 @@ class AttemptClaim:
         if self.unpublished_work_path and pull is None and self.unpublished_work_path not in detail:
             detail += f". The work is kept in {self.unpublished_work_path}"
         self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))
-
-    def _read_log_tail(self) -> str:
-        """Return the end of the issue's log, with secrets masked."""
-        return self._secrets.mask(read_log_tail(self._files.log, runs.MAX_OUTPUT_CHARS))
+        # The bot may have been away until now, or much was left.
+        await self.transcript.send_rest(timeout_seconds=60)
 
     def report_event(self, event: RunnerEvent) -> None:
         """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""
@@ -221,7 +221,7 @@ class AttemptClaim:
             self.job.token,
             self.seconds_used,
             self.dollars_spent or None,
-            self._read_log_tail(),
+            self.transcript.tail,
             self._secrets.compute_fingerprints() if self.job.takes_fingerprints else (),
             text_digest,
             push.passed if push and self.job.takes_results else None,

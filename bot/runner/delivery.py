@@ -16,6 +16,7 @@ from bot.features.runs.arguments import (
 )
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.record.proof import CommitProof, EarlierTestsCheck, ModelReview, clean_proof
+from bot.runner.agents.log import read_log_sources
 from bot.runner.description import (
     Report,
     has_news,
@@ -143,12 +144,14 @@ def describe_delivery(
 ) -> PushedWork:
     """Return the branch, commit, summary, tests and proof of a push, which the bot stores for the review."""
     report = _build_report(parts, job, workspace, evidence, commit)
+    log = parts.folder.get_issue_files(job.item).log
     return PushedWork(
         branch=workspace.branch,
         commit=commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
         tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
         proof=report.proof if job.takes_proof else None,
+        sources=read_log_sources(log) if job.takes_transcript else (),
     )
 
 

@@ -80,6 +80,10 @@ _PRIVATE_KEY = compile_lazily(
     rf"(?:{_KEY_LINE_BREAK}[A-Za-z0-9+/=]{{40,}}+)++"
     rf"(?:(?:{_KEY_LINE_BREAK}[A-Za-z0-9+/=]++){{0,2}}{_KEY_LINE_BREAK}-----END [A-Z0-9 ]{{1,40}}-----)?"
 )
+_PRIVATE_KEY_BORDER = compile_lazily(r"-----(BEGIN|END) [A-Z0-9 ]{0,20}PRIVATE KEY")
+_FULL_KEY_LINE = compile_lazily(r"[A-Za-z0-9+/=]{40,}")
+_LAST_KEY_LINE = compile_lazily(r"(?<![^\s:|])[A-Za-z0-9+/=]{4,}+$")
+_MAX_LINES_BETWEEN_KEY_LINES = 20
 _EXAMPLE_KEY_HINT = compile_lazily(
     r"example|placeholder|your[_-]?(?:api|key|token)|x{8}|0{16}|_16C7e42F292c6912E7710c8",
     re.IGNORECASE,
@@ -128,6 +132,32 @@ class SecretScanner:
     def compute_fingerprints(self) -> tuple[Fingerprint, ...]:
         """Return the fingerprints of the given values, which the bot may be told in place of the values themselves."""
         return compute_secret_fingerprints(self._values)
+
+
+class PrivateKeyMasker:
+    """Masks private keys in output that arrives line by line, of which a ``SecretScanner`` sees too little at once."""
+
+    def __init__(self) -> None:
+        self._lines_left = 0
+        """For how many lines more of a key is expected. Headers or another stream may come between."""
+        self._follows_key_line = False
+
+    def mask_lines(self, text: str) -> str:
+        if not self._lines_left and "PRIVATE KEY" not in text:
+            return text
+        return "\n".join(map(self._mask_line, text.split("\n")))
+
+    def _mask_line(self, line: str) -> str:
+        borders = _PRIVATE_KEY_BORDER.findall(line)
+        if self._lines_left and line:
+            line, count = _FULL_KEY_LINE.subn(MASK, line)
+            if self._follows_key_line:
+                line = _LAST_KEY_LINE.sub(MASK, line)
+            self._follows_key_line = count > 0
+            self._lines_left = _MAX_LINES_BETWEEN_KEY_LINES if count else self._lines_left - 1
+        if borders:
+            self._lines_left = _MAX_LINES_BETWEEN_KEY_LINES if borders[-1] == "BEGIN" else 0
+        return line
 
 
 def extract_secrets_from_variables(variables: Mapping[str, str]) -> Iterator[str]:

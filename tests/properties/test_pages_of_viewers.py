@@ -73,6 +73,7 @@ NAMING = (
         "/map?repository={name}",
         "/map?plan={owner}/{name}/{number}",
         "/runs/{owner}/{name}/{number}",
+        "/runs/{owner}/{name}/{number}/transcript",
     ),
     "/masters/gerivdb/WAZAA/29?under={owner}/{name}%23{number}",
     "/masters/gerivdb/WAZAA/29?view=board&repository={name}",

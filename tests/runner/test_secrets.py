@@ -2,6 +2,7 @@
 
 import json
 import sys
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from bot.cli.output.redaction import SecretRedactor
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
 from bot.runner.agents import supervise
+from bot.runner.agents.log import ProgramLog
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.folder import Folder
 from tests.runner.agents.jobs import (
@@ -100,6 +102,33 @@ def test_long_streamed_line_is_not_split_inside_a_secret(tmp_path: Path) -> None
     pieces = ("word " * 400 + LONG[:9], f"{LONG[9:]}\n")
     lines = [reader.feed_line(json.dumps({"delta": True, "content": piece})) for piece in pieces]
     assert lines[1] == LONG
+
+
+def test_secret_stays_whole_across_an_empty_event_and_in_a_line_without_spaces(
+    tmp_path: Path,
+) -> None:
+    reader = READERS_BY_FORMAT["gemini"](tmp_path)
+    events = (
+        {"delta": True, "content": "," * 2_000 + LONG[:9]},
+        {"type": "usage"},
+        {"delta": True, "content": f"{LONG[9:]}\n"},
+    )
+    assert [reader.feed_line(json.dumps(event)) for event in events] == [
+        None,
+        None,
+        "," * 2_000 + LONG,
+    ]
+
+
+@pytest.mark.parametrize("prefix", ["", "  12| "])
+def test_private_key_that_arrives_line_by_line_is_masked(tmp_path: Path, prefix: str) -> None:
+    border = "-----{} RSA PRIVATE KEY-----"
+    lines = [border.format("BEGIN"), *["q7Zr" * 16] * 30, "q7Zr==", border.format("END"), "a" * 40]
+    with closing(ProgramLog(tmp_path / "log")) as log:
+        for line in lines:
+            log.append_text(prefix + line)
+    assert b"q7Zr" not in read_all_files(tmp_path)
+    assert b"a" * 40 in read_all_files(tmp_path)
 
 
 def test_cli_error_redaction_masks_an_npm_token_by_its_pattern() -> None:

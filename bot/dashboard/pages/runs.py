@@ -1,6 +1,6 @@
 """The pages that show the agent runs of ``ecos run``, its profiles, and one run with its attempts and output.
 
-Cost and output are for those who may write in the issue's repository. An open dashboard shows no output.
+The cost is for those who may write in the issue's repository. ``runs/access.py`` says who gets the output.
 """
 
 from collections.abc import Iterable
@@ -13,6 +13,8 @@ from bot.dashboard.actions import (
 )
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
+from bot.dashboard.review.diffs import reveal_hidden_characters
+from bot.dashboard.runs.access import may_read_transcript
 from bot.dashboard.runs.rows import (
     AttemptRow,
     DailyUsageRow,
@@ -21,6 +23,7 @@ from bot.dashboard.runs.rows import (
     RunRow,
     RunState,
 )
+from bot.dashboard.runs.transcript import TRANSCRIPT_PAGE
 from bot.dashboard.runs.usage import (
     add_live_usage,
     apply_latest_report,
@@ -243,8 +246,9 @@ async def _show_run(viewer: Viewer, request: Request) -> PageData:
     item = viewer.find_item(**request.path)
     if item not in AGENT_RUNS.of(viewer.audience.state):
         raise NotFound(message("No runner has worked on this issue."))
-    may_write = await viewer.has_permission(Permission.WRITE, item.repo)
-    output = parts.reports.read_output(item) if may_write else None
+    output: str | None = reveal_hidden_characters(parts.reports.read_output(item))
+    if not await may_read_transcript(viewer, parts, item):
+        output = None
     return {**to_plain(await describe_run(viewer, parts, item)), "output": output}
 
 
@@ -281,4 +285,5 @@ def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool
 PAGES = (
     Page("/runs", message("Runs"), "runs.html", _show_runs, menu=10),
     Page("/runs/{owner}/{repo}/{number:int}", message("One run"), "run.html", _show_run),
+    TRANSCRIPT_PAGE,
 )

@@ -27,6 +27,8 @@ MAX_CONTEXT_CHARS = 40_000
 """The maximum number of characters of context in an agent's prompt."""
 MAX_OUTPUT_CHARS = 6_000
 """The number of characters from the end of an issue's output that the dashboard shows."""
+MAX_TRANSCRIPT_CHUNK_CHARS = 20_000
+"""A chunk of this length fits into one request, even if JSON escapes each character."""
 MAX_SUMMARY_CHARS = 8_000
 """The number of characters of an agent's summary that the bot keeps for the review."""
 MAX_TEST_COMMANDS = 20
@@ -61,6 +63,8 @@ PositiveAmount = Annotated[float, Meta(ge=0.001, le=1_000_000)]
 """A limit that must be above zero. With a limit of 0 for each issue, every ready issue would get a question."""
 Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
 Output = Annotated[str, Meta(max_length=MAX_OUTPUT_CHARS)]
+Sources = tuple[Annotated[int, Meta(ge=1, le=2**53)], ...]
+"""The ids of the siblings and private dependencies whose code an output may quote."""
 LimitName = Literal[
     "slots",
     "attempts",
@@ -270,6 +274,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     earlier_push: EarlierPush | None = None
     takes_proof: bool = False
     """Whether the bot accepts ``PushedWork.proof``. An older bot refuses it."""
+    takes_transcript: bool = False
+    """Whether the bot has ``runs.append_transcript``, and accepts ``PushedWork.sources``."""
     judged_commits: tuple[JudgedCommit, ...] = ()
     """The earlier commits of each issue whose verdict this attempt can change."""
     weakening_commits: tuple[str, ...] = ()
@@ -372,6 +378,24 @@ class PushedWork(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_u
         Meta(max_length=MAX_TEST_COMMANDS),
     ] = ()
     proof: CommitProof | None = None
+    sources: Sources = ()
+
+
+class AppendTranscript(Arguments, frozen=True):
+    """Add ``text``, whose secrets are masked, to the transcript of an attempt. The result says whether to send more."""
+
+    profile: ProfileName
+    item: Item
+    token: int
+    stream: Annotated[str, Meta(min_length=1, max_length=32)]
+    """A name that changes when a runner resumes the attempt."""
+    number: Annotated[int, Meta(ge=0, le=2**31)]
+    """The position of this chunk in ``stream``, from 0."""
+    text: Annotated[str, Meta(max_length=MAX_TRANSCRIPT_CHUNK_CHARS)]
+    sources: Sources = ()
+    has_gap: bool = False
+    """Whether earlier lines may have been lost."""
+    is_last: bool = False
 
 
 class End(Arguments, frozen=True, omit_defaults=True):

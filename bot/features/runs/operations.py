@@ -82,6 +82,14 @@ BEAT = Operation(
     effect=IDEMPOTENT,
     right=RUNNER,
 )
+APPEND_TRANSCRIPT = Operation(
+    name="runs.append_transcript",
+    params=types.AppendTranscript,
+    result=bool,
+    handler=lambda bot: _get_run_service(bot).append_transcript,
+    effect=IDEMPOTENT,
+    right=RUNNER,
+)
 END = Operation(
     name="runs.end",
     params=types.End,

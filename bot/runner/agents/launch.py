@@ -106,6 +106,8 @@ class LaunchJob:
     """What lets siblings stand in for pinned packages."""
     git_settings: tuple[tuple[str, str], ...] = ()
     """The settings with which git finds the dependencies of the workspace."""
+    sources: tuple[int, ...] = ()
+    """The ids of the other repositories whose code the commands can read."""
     borrowed: tuple[Path, ...] = ()
     """The other paths outside the workspace that programs must be able to read."""
 

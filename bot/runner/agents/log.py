@@ -3,19 +3,21 @@
 import os
 import re
 from collections import deque
+from collections.abc import Collection
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 from bot.system.files import replace_file
 from bot.system.private_files import ensure_private_file, make_private_folder
 from bot.text.hidden_text import strip_terminal_escapes
-from bot.text.secrets import SecretScanner
+from bot.text.secrets import PrivateKeyMasker, SecretScanner
 
 ROTATE_AFTER_BYTES = 5_000_000
 """The size above which the log is renamed to ``NAME.1``, which replaces the previous file of that name."""
 MAX_LINE_CHARACTERS = 20_000
 TAIL_CHARACTERS = 6_000
 """The number of characters at the end of the log that are kept for the agent's next prompt."""
+_SOURCES_SUFFIX = ".sources"
 _CONTROL_CHARACTERS = re.compile(
     r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]"
 )
@@ -32,21 +34,24 @@ def _get_rotated_path(path: Path) -> Path:
     return path.with_name(f"{path.name}.1")
 
 
-def read_log_tail(path: Path, size_bytes: int) -> str:
-    """Read the last ``size_bytes`` of a log, beginning at the start of a line if those bytes contain one.
+def record_log_sources(path: Path, sources: Collection[int]) -> None:
+    """Note beside the log at ``path`` that it may quote the repositories with these ids. Raises OSError."""
+    if not sources:
+        return
+    new_sources = {*sources}.difference(read_log_sources(path))
+    sources_path = path.with_suffix(_SOURCES_SUFFIX)
+    ensure_private_file(sources_path)
+    with sources_path.open("a", encoding="ascii") as file:
+        file.writelines(f"\n{source}" for source in new_sources)
+    sources_path.touch()  # It must not expire before the log.
 
-    The result is empty if the log cannot be read.
-    """
-    data = b""
-    for log_file in (path, _get_rotated_path(path)):
-        with suppress(OSError), log_file.open("rb") as file:
-            file.seek(max(0, file.seek(0, os.SEEK_END) - size_bytes - 1))
-            data = file.read(size_bytes + 1) + data
-        if len(data) > size_bytes:
-            data = data[-size_bytes - 1 :]
-            data = data.partition(b"\n")[2] or data[1:]
-            break
-    return strip_control_characters(data.decode(errors="ignore"))
+
+def read_log_sources(path: Path) -> tuple[int, ...]:
+    """Return the ids of the repositories that the log at ``path`` may quote. Raises OSError."""
+    with suppress(FileNotFoundError):
+        words = path.with_suffix(_SOURCES_SUFFIX).read_bytes().split()
+        return tuple(sorted({int(word) for word in words if word.isdigit()}))
+    return ()
 
 
 class ProgramLog:
@@ -57,6 +62,7 @@ class ProgramLog:
         ensure_private_file(path)
         self._path = path
         self._secrets = secrets or SecretScanner()
+        self._private_keys = PrivateKeyMasker()
         self._file = path.open("ab")
         self._recent_lines = deque[str](maxlen=200)
 
@@ -67,7 +73,7 @@ class ProgramLog:
 
     def append_text(self, text: str) -> str:
         """Append the lines of ``text`` to the log, and return the last line that is not empty."""
-        text = self._secrets.mask(strip_control_characters(text))
+        text = self._secrets.mask(self._private_keys.mask_lines(strip_control_characters(text)))
         lines = [line[:MAX_LINE_CHARACTERS] for line in text.rstrip("\n").split("\n")]
         self._recent_lines += lines
         self._file.write("".join(f"{line}\n" for line in lines).encode())
@@ -106,6 +112,8 @@ class LogReader:
 
     def __init__(self, path: Path) -> None:
         self._path = path
+        self.has_missed_lines = False
+        """Whether a file was rotated away before its end was read."""
         self._positions: dict[tuple[int, bytes], int] = {}
         """How far each file has been read, by the file's inode and first line.
 
@@ -115,7 +123,7 @@ class LogReader:
     def read_new_lines(self) -> list[str]:
         """Return the complete lines that no earlier call has returned. Raises OSError."""
         earlier_positions = self._positions
-        self._positions = {}
+        positions: dict[tuple[int, bytes], int] = {}
         data = b""
         with ExitStack() as stack:
             files = []
@@ -128,9 +136,12 @@ class LogReader:
             for file in reversed(files):
                 status = os.fstat(file.fileno())
                 key = status.st_ino, file.readline()
-                position = (earlier_positions | self._positions).get(key, 0)
+                position = (earlier_positions | positions).get(key, 0)
                 start = file.seek(position if position <= status.st_size else 0)
                 lines, last_newline, _ = file.read().rpartition(b"\n")
-                self._positions[key] = start + len(lines + last_newline)
+                positions[key] = start + len(lines + last_newline)
                 data += lines + last_newline
+        if any(earlier_positions.values()) and positions.keys().isdisjoint(earlier_positions):
+            self.has_missed_lines = True
+        self._positions = positions
         return strip_control_characters(data.decode(errors="replace")).split("\n")[:-1]

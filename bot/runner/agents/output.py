@@ -157,6 +157,8 @@ class JsonEventReader(OutputReader):
         self.has_events = True
         self._handle_event(event)
         text = "\n".join(self._list_texts(event))
+        if not text:  # such as a report of the cost, which may come in the middle of a key
+            return None
         if not self._is_text_chunk(event):
             return "\n".join(filter(None, (self.flush_partial_line(), text))) or None
         complete_text, _, self._words = (self._words + text).rpartition("\n")
@@ -164,7 +166,8 @@ class JsonEventReader(OutputReader):
             complete_text, _, self._words = self._words.rpartition(
                 " "
             )  # half a key would not be masked
-            return complete_text or self.flush_partial_line()
+            # The log keeps less of a line than this.
+            self._words = self._words[:_MAX_MESSAGE_CHARACTERS]
         return complete_text or None
 
     def find_summary(self) -> str:

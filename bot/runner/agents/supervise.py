@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
 from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace
-from bot.runner.agents.log import TAIL_CHARACTERS, ProgramLog
+from bot.runner.agents.log import TAIL_CHARACTERS, ProgramLog, record_log_sources
 from bot.runner.agents.output import (
     MAX_EVENT_BYTES,
     READERS_BY_FORMAT,
@@ -290,6 +290,7 @@ class _SupervisedProgram:
         ``work`` talks to the program, and returns when the program is done.
         """
         with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log:
+            record_log_sources(self._job.log, self._job.sources)
             self._log.append_text(f"--- {self._name}: {shell_join(self._command)}")
             (self._job.folder / "running").touch()
             try:

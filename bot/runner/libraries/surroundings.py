@@ -46,6 +46,10 @@ class Surroundings:
             job,
             link=replace(link, variables={**self.dependencies.build_variables(), **link.variables}),
             git_settings=self.dependencies.list_git_settings(job.workspace, has_ssh=has_ssh),
+            sources=(
+                *(sibling.remote.id for sibling in self.siblings),
+                *(copy.id for copy in self.served_copies),
+            ),
             borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
         )
 

@@ -7,7 +7,7 @@ from bot.frozen import dataclass
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId, TextId
+from bot.vocabulary import IssueId, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +32,8 @@ class Delivery:
     """Whether it stays in a joint pull request when its issue is dropped."""
     starts_over: bool = False
     """Whether the earlier work on the issue had been taken out."""
+    sources: tuple[RepoId, ...] = ()
+    """The other repositories whose code the output in ``proof`` may quote."""
 
 
 RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])

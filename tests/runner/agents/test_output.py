@@ -100,17 +100,17 @@ def test_a_reader_gets_each_line_once_while_the_log_rotates(
     assert (read, reader.read_new_lines()) == (lines, [])
 
 
-def test_log_tail_starts_at_a_line_boundary_and_spans_a_rotation(tmp_path: Path) -> None:
+def test_log_reader_notices_that_two_rotations_took_unread_lines(tmp_path: Path) -> None:
     path = tmp_path / "log"
-    assert log.read_log_tail(path, 9) == ""
-    (tmp_path / "log.1").write_bytes(b"one\ntwo\n")
-    path.write_bytes(b"three\n")
-    assert [log.read_log_tail(path, size) for size in (99, 10, 9, 3)] == [
-        "one\ntwo\nthree\n",
-        "two\nthree\n",
-        "three\n",
-        "ee\n",
-    ]
+    reader = log.LogReader(path)
+    path.write_bytes(b"one\n")
+    reader.read_new_lines()
+    for texts, has_missed in (([b"two\n"], False), ([b"three\n", b"four\n"], True)):
+        for text in texts:
+            path.replace(tmp_path / "log.1")
+            path.write_bytes(text)
+        reader.read_new_lines()
+        assert reader.has_missed_lines == has_missed
 
 
 def test_fields_that_each_update_of_a_tool_repeats_are_logged_once(tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, RepoId
 
 
 def build_delivery(
@@ -54,6 +54,7 @@ def build_delivery(
         restored_commits=tuple(sorted({*restored}.intersection(known))),
         repairs_whole_pull=booking.turn and is_repair_for_whole_pull(issue, caller.state),
         starts_over=not booking.turn and issue in REMOVED_WORK.of(caller.state),
+        sources=tuple(map(RepoId, work.sources)),
     )
     return delivery, [text for text in (summary, tests, proof_text) if text]
 

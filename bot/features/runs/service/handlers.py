@@ -49,6 +49,7 @@ from bot.features.runs.service.units import (
     convert_dollars_to_cost,
     convert_limits_to_settings,
 )
+from bot.features.runs.transcripts.receiving import receive_chunk
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.progress import ProgressCache
 from bot.frozen import replace
@@ -277,6 +278,11 @@ class RunService:
         caller = await _build_agent_caller(caller, params.profile)
         self._starter.known_runners.note_sign_of_life(caller.holder.agent, None, caller.ports.now())
         return await self._plan_reviews.record_report(caller, params)
+
+    async def append_transcript(self, caller: Caller, params: types.AppendTranscript) -> bool:
+        caller = await _build_agent_caller(caller, params.profile)
+        store = self.reports.transcripts
+        return store is not None and receive_chunk(store, caller, params)
 
     async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
         """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from bot.bounded_cache import BoundedCache
 from bot.features.runs.service.saved_outputs import SavedOutputs
+from bot.features.runs.transcripts.store import TranscriptLimits, TranscriptStore
 from bot.frozen import dataclass
 from bot.record.payload import Payload, TextsErased
 from bot.record.text import CREW_COMMENT_ID
@@ -38,25 +39,32 @@ class ReportStore:
     def __init__(self) -> None:
         self._latest_by_issue = BoundedCache[IssueId, Report](MAX_STORED_REPORTS)
         self._saved_outputs: SavedOutputs | None = None
+        self.transcripts: TranscriptStore | None = None
         self.change_count = 0
         """A counter that grows whenever a report differs from the previous one for its issue."""
 
     def save_outputs_in(self, folder: Path, now: Instant) -> None:
-        """Keep the output of each report in ``folder`` too, from now on."""
+        """Keep the output of each report, and transcripts, in ``folder`` from now on."""
         self._saved_outputs = SavedOutputs(folder)
         self._saved_outputs.remove_old(now)
+        self.transcripts = TranscriptStore(folder / "transcripts", TranscriptLimits())
+        self.transcripts.prune(now)
 
     def read_output(self, item: IssueId) -> str:
         """Return the output of the latest report on ``item``, which may have come before a restart."""
-        if report := self.get(item):
-            return report.output
-        return self._saved_outputs.read(item) if self._saved_outputs else ""
+        if self._saved_outputs:  # Only the files know what was erased.
+            return self._saved_outputs.read(item)
+        report = self.get(item)
+        return report.output if report else ""
 
     def on_entry_folded(self, payload: Payload | None) -> None:
         """Erase saved output together with the texts of its issue."""
         place = payload.place if isinstance(payload, TextsErased) else None
-        if self._saved_outputs and place and place.comment != CREW_COMMENT_ID:
-            self._saved_outputs.erase(place)
+        if place is None or place.comment == CREW_COMMENT_ID:
+            return
+        for store in (self._saved_outputs, self.transcripts):
+            if store:
+                store.erase(place)
 
     def get(self, item: IssueId) -> Report | None:
         return self._latest_by_issue.get(item)

@@ -1,0 +1,45 @@
+"""Decides who may read what the programs of a run wrote. That may quote all code that they were given."""
+
+from bot.dashboard.page import BotParts, Viewer
+from bot.dashboard.review.proofs import may_read_code
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.visibility import may_show_code
+from bot.vocabulary import IssueId, Permission, RepoId
+
+
+async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
+    """Tell whether the viewer is an operator, or may read all code that the run of ``issue`` was given."""
+    if viewer.operates:
+        return True
+    for repo in _find_sources(issue, parts):
+        if repo not in viewer.sees or not await may_read_code(repo, viewer):
+            return False
+    return True
+
+
+async def may_read_transcript(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
+    # An agent may print any file of its machine, so public code does not make its transcript public.
+    may_write = viewer.operates or await viewer.has_permission(Permission.WRITE, issue.repo)
+    return may_write and await may_read_all_code(viewer, parts, issue)
+
+
+def _find_sources(issue: IssueId, parts: BotParts) -> set[RepoId]:
+    """Return the repository of ``issue``, and the siblings and private dependencies of all its attempts."""
+    state = parts.state
+    store = parts.reports.transcripts
+    transcripts = store.list_transcripts(issue) if store else []
+    sources = {issue.repo}.union(*(transcript.sources for transcript in transcripts))
+    for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()):
+        sources.update(delivery.sources)
+        if result := find_commit_result(delivery.pull, delivery.commit, state):
+            sources.update(repo for repo, _ in result.siblings)
+    run = AGENT_RUNS.of(state).get(issue)
+    tokens = {transcript.token for transcript in transcripts}
+    if run is None or any(attempt.token not in tokens for attempt in run.attempts):
+        # Nothing says what that attempt was given, so all that it could have got counts.
+        sources.update(
+            repo for repo in state.repositories if may_show_code(state, repo, issue.repo)
+        )
+    return sources

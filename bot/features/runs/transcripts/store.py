@@ -1,0 +1,147 @@
+"""Keeps the transcript of each attempt in a private file, within limits of size and age."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import msgspec
+import structlog
+
+from bot.features.runs.arguments import AppendTranscript
+from bot.record.text import Place
+from bot.system.files import remove_tree, replace_file
+from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
+from bot.vocabulary import DAY, Instant, IssueId, RepoId
+
+_TEXT_FILE = "text.log"
+_RECORD_FILE = "record.json"
+
+
+@dataclass(frozen=True)
+class TranscriptLimits:
+    attempt_bytes: int = 20_000_000
+    """What an attempt writes beyond this size is left out."""
+    total_bytes: int = 500_000_000
+    """Above this size the oldest transcripts are removed."""
+    days: int = 30
+
+
+@dataclass(kw_only=True)
+class AttemptTranscript:
+    """What is known about the stored transcript of one attempt."""
+
+    issue: IssueId
+    token: int
+    attempt: int
+    repaired_pull: IssueId | None = None
+    sources: set[RepoId] = field(default_factory=set)
+    """The other repositories whose code it may quote."""
+    size_bytes: int = 0
+    written: Instant = Instant(0)
+    stream: str = ""
+    next_chunk: int = 0
+    """The number of the chunk of ``stream`` that is expected."""
+    has_gap: bool = False
+    is_cut: bool = False
+    """Whether it has reached its size limit."""
+    has_ended: bool = False
+
+    def may_quote(self, place: Place) -> bool:
+        if not place.number:
+            return place.repo in (self.issue.repo, *self.sources)
+        return IssueId(place.repo, place.number) in (self.issue, self.repaired_pull)
+
+
+class TranscriptStore:
+    """The transcripts in ``folder``, as ``REPOSITORY/NUMBER/TOKEN/``. Anybody may delete that folder at any time."""
+
+    def __init__(self, folder: Path, limits: TranscriptLimits) -> None:
+        self._folder = folder
+        self._limits = limits
+        self._free_bytes = 0
+        self._pruned_at = Instant(0)
+
+    def list_transcripts(self, issue: IssueId) -> list[AttemptTranscript]:
+        """List the transcripts of ``issue``, the oldest first."""
+        return sorted(
+            self._read_records(f"{issue.repo}/{issue.number}/*"), key=lambda row: row.token
+        )
+
+    def get_text_path(self, transcript: AttemptTranscript) -> Path:
+        return self._get_folder(transcript) / _TEXT_FILE
+
+    def append_chunk(self, empty: AttemptTranscript, chunk: AppendTranscript, now: Instant) -> None:
+        """Add ``chunk`` to the transcript that began as ``empty``, unless it is there already. Raises OSError."""
+        if self._free_bytes <= 0 or now - self._pruned_at > DAY:
+            self.prune(now)
+        transcript = _read_record(self._get_folder(empty)) or empty
+        expected = transcript.next_chunk if chunk.stream == transcript.stream else 0
+        if chunk.number < expected:
+            return
+        data = chunk.text.encode(errors="replace")
+        transcript.is_cut |= transcript.size_bytes + len(data) > self._limits.attempt_bytes
+        self._append_text(transcript, b"" if transcript.is_cut else data)
+        transcript.sources.update(map(RepoId, chunk.sources))
+        transcript.has_gap |= chunk.has_gap or chunk.number > expected
+        transcript.has_ended = chunk.is_last
+        transcript.stream = chunk.stream
+        transcript.next_chunk = chunk.number + 1
+        transcript.written = now
+        temporary = self._get_folder(transcript) / "record.new"
+        write_private_file(temporary, msgspec.json.encode(transcript).decode())
+        replace_file(temporary, temporary.with_name(_RECORD_FILE))
+
+    def erase(self, place: Place) -> None:
+        """Remove the transcripts that may repeat a text at ``place``."""
+        _remove_folder(self._folder / str(place.repo) / str(place.number or ""))
+        for transcript in self._read_records(f"{place.repo if place.number else '*'}/*/*"):
+            if transcript.may_quote(place):
+                _remove_folder(self._get_folder(transcript))
+
+    def prune(self, now: Instant) -> None:
+        """Remove the transcripts that are too old, and the oldest others until a tenth of the room is free."""
+        limits = self._limits
+        transcripts = sorted(self._read_records("*/*/*"), key=lambda row: row.written)
+        self._pruned_at = now
+        self._free_bytes = limits.total_bytes - sum(row.size_bytes for row in transcripts)
+        for transcript in transcripts:
+            is_old = now - transcript.written > limits.days * DAY
+            if is_old or self._free_bytes < limits.total_bytes // 10:
+                _remove_folder(self._get_folder(transcript))
+                self._free_bytes += transcript.size_bytes
+
+    def _append_text(self, transcript: AttemptTranscript, data: bytes) -> None:
+        path = self.get_text_path(transcript)
+        if not path.exists():
+            for folder in (self._folder.parent, self._folder, *reversed(path.parents[:3])):
+                make_private_folder(folder)
+            ensure_private_file(path)
+        with path.open("r+b") as file:
+            file.seek(transcript.size_bytes)  # A crash may have left text without its record.
+            file.write(data)
+        transcript.size_bytes += len(data)
+        self._free_bytes -= len(data)
+
+    def _get_folder(self, transcript: AttemptTranscript) -> Path:
+        issue = transcript.issue
+        return self._folder / str(issue.repo) / str(issue.number) / str(transcript.token)
+
+    def _read_records(self, pattern: str) -> Iterator[AttemptTranscript]:
+        with suppress(OSError):
+            yield from filter(None, map(_read_record, list(self._folder.glob(pattern))))
+
+
+def _read_record(folder: Path) -> AttemptTranscript | None:
+    with suppress(OSError, msgspec.DecodeError):
+        return msgspec.json.decode((folder / _RECORD_FILE).read_bytes(), type=AttemptTranscript)
+    return None
+
+
+def _remove_folder(folder: Path) -> None:
+    try:
+        remove_tree(folder)
+    except OSError as error:
+        structlog.get_logger().warning(f"a transcript was not erased: {error}")
+    with suppress(OSError):  # It has other transcripts.
+        folder.parent.rmdir()
