@@ -9,6 +9,7 @@ from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import build_overview
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row
+from bot.dashboard.review.story import add_stories
 from bot.dashboard.translation import message
 from bot.features.checks.issue_review import list_verdicts
 from bot.features.checks.review import describe_review
@@ -65,6 +66,7 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
             fetches.append((row, pull))
     await add_branches(fetches, plan, viewer, request)
     for row in rows:
+        await add_stories(row, _find_item(row.item, viewer), viewer, parts)
         fit_proofs(row)
     review.verdicts = list_verdicts(rows)
     is_plan = plan in viewer.audience.work.masters

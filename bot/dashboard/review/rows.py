@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 
 from bot.dashboard.page import PageData
 from bot.dashboard.review.diff_data import Diff
+from bot.dashboard.review.story_data import RequestRow, Story
 from bot.features.checks.review_data import DeliveryReview, IssueReview, PullReview, UnchangedIssue
 
 
@@ -24,11 +25,15 @@ class CommitRow:
 class DeliveryRow(DeliveryReview, CommitRow):
     replaced: bool = False
     """Whether the pull request no longer has the commit."""
+    requests: list[RequestRow] = field(default_factory=list)
+    """What a repair answers."""
+    is_test_output_withheld: bool = False
 
 
 @dataclass(kw_only=True)
 class IssueRow(IssueReview):
     deliveries: Sequence[DeliveryRow]
+    story: Story | None = None
 
 
 @dataclass(kw_only=True)

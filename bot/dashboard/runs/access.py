@@ -2,6 +2,7 @@
 
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.review.proofs import may_read_code
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.pull_tests import find_commit_result
@@ -10,8 +11,8 @@ from bot.vocabulary import IssueId, Permission, RepoId
 
 
 async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
-    """Tell whether the viewer is an operator, or may read all code that the run of ``issue`` was given."""
-    if viewer.operates:
+    """Tell whether the viewer has the operator's key, or may read all code that the run of ``issue`` was given."""
+    if viewer.user == DASHBOARD_OPERATOR:
         return True
     for repo in _find_sources(issue, parts):
         if repo not in viewer.sees or not await may_read_code(repo, viewer):
@@ -21,7 +22,7 @@ async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> 
 
 async def may_read_transcript(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
     # An agent may print any file of its machine, so public code does not make its transcript public.
-    may_write = viewer.operates or await viewer.has_permission(Permission.WRITE, issue.repo)
+    may_write = await viewer.has_permission(Permission.WRITE, issue.repo)
     return may_write and await may_read_all_code(viewer, parts, issue)
 
 

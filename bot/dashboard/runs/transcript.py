@@ -59,7 +59,7 @@ async def _show_transcript(viewer: Viewer, request: Request) -> PageData:
     if not await may_read_transcript(viewer, request.parts, issue):
         raise Forbidden(
             message(
-                "An agent's output is only for operators, and those who may write here and read all of its code."
+                "An agent's output is only for those who may write here and read all of its code."
             )
         )
     pages = max(1, -(-sum(row.size_bytes for row in transcripts) // PAGE_BYTES))

@@ -36,6 +36,7 @@ from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.pin_facts import deliver_result
 from bot.features.runs.readings.review_rules import charge_lost_review
+from bot.features.runs.repair_triggers import list_repair_triggers
 from bot.features.runs.turns.guard import StartGuard
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -163,6 +164,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
         token=Index(0),
         began=now,
         repairs=repair_reasons,
+        triggers=list_repair_triggers(call.pull, item, state) if call.pull else (),
     )
     booking = AttemptBooking(
         item=item,

@@ -9,6 +9,7 @@ from bot.frozen import dataclass, replace
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -152,6 +153,8 @@ class AgentAttempt:
     set_up_fault: SetUpFault | None = None
     reviews: tuple[ReviewCharge, ...] = ()
     """The reviews that have ended. They are not part of ``time`` and ``cost``."""
+    triggers: tuple[RepairTrigger, ...] = ()
+    """What a repair turn was started for."""
 
 
 class InterventionReason(StrEnum):

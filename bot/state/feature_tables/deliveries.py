@@ -5,6 +5,7 @@
 
 from bot.frozen import dataclass
 from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId, RepoId, TextId
@@ -34,6 +35,8 @@ class Delivery:
     """Whether the earlier work on the issue had been taken out."""
     sources: tuple[RepoId, ...] = ()
     """The other repositories whose code the output in ``proof`` may quote."""
+    triggers: tuple[RepairTrigger, ...] = ()
+    """What a repair answers."""
 
 
 RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])

@@ -8,6 +8,7 @@ from sys import maxsize
 from typing import NamedTuple
 
 from bot.frozen import dataclass
+from bot.record.snapshots import RunSnapshot
 from bot.record.text import Span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
@@ -28,7 +29,7 @@ from bot.state.feature_tables.joint_runs import (
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId
+from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, TextId, UserId
 
 MAX_FAILED_REPAIRS = 3
 """After this many failed repairs, a pull request waits until a person asks for another repair."""
@@ -99,6 +100,10 @@ class Request:
     by_agent: bool = False
     issue: IssueId | None = None
     """The issue of a joint pull request that the request names, or was written on."""
+    login: str = ""
+    """Who asked."""
+    text: TextId | None = None
+    """The comment or review, if it is on the pull request, where the agent reads it by itself."""
 
     @property
     def flaw(self) -> RepairReason:
@@ -188,6 +193,11 @@ def is_agent_pull(pull: IssueId, state: State) -> bool:
     return bool(get_repair_state(pull, state).maker) and is_open_same_repo_pull(pull, state)
 
 
+def format_check_key(run: RunSnapshot) -> str:
+    """Return what follows the first colon in the key of the cause that a failed ``run`` gives."""
+    return f"{run.workflow}:{run.commit}"
+
+
 def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     """List the failed checks of ``pull`` that a push can repair.
 
@@ -201,7 +211,7 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     repairable = []
     for run in failed_ci_runs:
         blame = blame_failure(run)
-        check_key = f"{run.workflow}:{run.commit}"
+        check_key = format_check_key(run)
         if blame is CheckFailureCause.WORK:
             repairable.append(RepairCause(f"run:{check_key}", RepairReason.FAILED, run.at))
         elif blame is CheckFailureCause.BASE_FIXED and run.base_fix:

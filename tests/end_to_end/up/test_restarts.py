@@ -11,6 +11,7 @@ from tests.end_to_end.up.laptop import AGENT, TOKEN
 
 pytestmark = pytest.mark.anyio
 RUN_PAGE = "/runs/noor/core/1.json"
+TRANSCRIPT_PAGE = "/runs/noor/core/1/transcript"
 
 
 async def open_page(address, cookies=None, form=None):
@@ -43,12 +44,17 @@ async def test_restart_keeps_the_port_a_sign_in_a_sign_out_and_the_masked_output
         output = (await open_page(address + RUN_PAGE, staying)).json()["output"]
         assert "I have seen" in output
         assert TOKEN not in output
+        assert "I have seen ***" in (await open_page(address + TRANSCRIPT_PAGE, staying)).text
         assert (await open_page(address + RUN_PAGE, leaving)).status_code == 401
-        files = [*laptop.folder.rglob("dashboard.json"), *laptop.folder.rglob("agent-output/*")]
-        assert [is_exposed(file) for file in files] == [False, False]
+        files = [
+            *laptop.folder.rglob("dashboard.json"),
+            *laptop.folder.rglob("agent-output/**/*.log"),
+        ]
+        assert [is_exposed(file) for file in files] == [False, False, False]
 
         assert (await laptop.run("erase", "core#1", "--yes"))[0] == 0
         assert (await open_page(address + RUN_PAGE, staying)).json()["output"] == ""
+        assert "has no transcript" in (await open_page(address + TRANSCRIPT_PAGE, staying)).text
 
 
 @pytest.mark.long

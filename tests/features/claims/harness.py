@@ -92,6 +92,7 @@ class AgentServices:
     def _notify_of_fold(self, *arguments: Any) -> None:
         self.claims.on_entry_folded(*arguments)
         self.runs.on_entry_folded(arguments[-1])
+        self.runs.reports.on_entry_folded(arguments[-1])
         self.sessions.handle_folded_entry(*arguments)
 
     async def request(

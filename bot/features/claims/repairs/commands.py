@@ -185,6 +185,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         wish=wish,
         by_agent=by_agent,
         issue=named_issue,
+        login=speaker.provenance.login,
+        text=speaker.text if speaker.origin and speaker.origin.item == pull else None,
     )
     repair = get_repair_state(pull, state)
     with_wishes = [
@@ -192,11 +194,13 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         for earlier in repair.requests
         if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
     ][-MAX_WISHES_PER_PULL:]
+    with_comments = [earlier for earlier in repair.requests if earlier.text][-MAX_WISHES_PER_PULL:]
     kept_requests = (
         earlier
         for earlier in repair.requests
         if earlier.flaw is not RepairReason.ASKED
         or earlier.key.startswith(REMARK_KEY_PREFIX)
+        or earlier in with_comments
         or (earlier in with_wishes if earlier.wish else earlier.issue != named_issue)
     )
     repair = replace(repair, requests=(*kept_requests, request))

@@ -149,6 +149,8 @@ def _apply_inbound_to_repair(
                 review=review.id,
                 written=written_at,
                 by_agent=reviewer.bot,
+                login=reviewer.login,
+                text=review.body,
             )
             return replace(with_verdict, requests=(*with_verdict.requests, request))
         case ItemWritten(item=pull, head=str(head)):

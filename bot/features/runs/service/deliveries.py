@@ -8,7 +8,7 @@ from bot.features.runs.verdicts.stored import list_judged_commits, read_proof
 from bot.record.codec import encode_document
 from bot.record.proof import CommitProof, clean_proof
 from bot.record.text import Text
-from bot.state.feature_tables.attempts import AttemptBooking
+from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
@@ -41,6 +41,9 @@ def build_delivery(
     restored = proof.earlier_tests.restored_commits if proof and proof.earlier_tests else ()
     # Only known commits go into the log, from which nothing can be erased.
     known = (row.commit for rows in RUNNER_DELIVERIES.of(caller.state).values() for row in rows)
+    attempt = find_attempt(
+        AGENT_RUNS.of(caller.state).get(issue), caller.holder.agent, booking.token
+    )
     delivery = Delivery(
         pull=pull,
         commit=work.commit,
@@ -55,6 +58,7 @@ def build_delivery(
         repairs_whole_pull=booking.turn and is_repair_for_whole_pull(issue, caller.state),
         starts_over=not booking.turn and issue in REMOVED_WORK.of(caller.state),
         sources=tuple(map(RepoId, work.sources)),
+        triggers=attempt.triggers if attempt else (),
     )
     return delivery, [text for text in (summary, tests, proof_text) if text]
 

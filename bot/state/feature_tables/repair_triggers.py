@@ -1,0 +1,23 @@
+"""Defines what an attempt and its commit keep of the causes of a repair, which the repair state soon forgets."""
+
+from bot.frozen import dataclass
+from bot.record.text import Span
+from bot.vocabulary import CommentId, Instant, TextId
+
+
+@dataclass(frozen=True, slots=True)
+class RepairTrigger:
+    """One request, failed check or conflict that calls for a repair."""
+
+    reason: str
+    """A value of ``RepairReason``."""
+    at: Instant
+    login: str = ""
+    """Who asked."""
+    text: TextId | None = None
+    """The comment or review on the pull request, or the name of the check."""
+    wish: Span | None = None
+    """The words that were written elsewhere."""
+    path: Span | None = None
+    line: int | None = None
+    review: CommentId | None = None
