@@ -6,6 +6,8 @@ from datetime import datetime
 
 import pytest
 
+from bot.cli.terminal import Terminal
+from bot.cli.up.preflight import LazyMachine
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.dashboard_memory import DashboardMemory
 from bot.dashboard.web import Dashboard
@@ -15,7 +17,7 @@ from bot.record.payload import Parked, PermanentWriteRefusal, Received
 from bot.state.fold.refusals import record_refusal
 from bot.vocabulary import CommentId
 from tests.dashboard.night_harness import Work, play_night
-from tests.dashboard.visitor import Visitor, build_dashboard_parts
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.claims.harness import AgentHarness
 from tests.time_zone import in_paris as in_paris
 
@@ -83,3 +85,15 @@ def test_home_after_a_night_has_only_the_needs_and_the_plans_with_their_stage(tm
     assert re.findall('<h2 id="(.*?)"', page)[:2] == ["needs", "plans"]
     assert "2 of 2 ready for review" in page
     assert "Agents at work" not in page
+
+
+def test_only_the_operator_accepts_test_commands_and_only_those_that_were_shown(tmp_path):
+    harness = AgentHarness()
+    harness.preflight.machine = LazyMachine(Terminal({"HOME": str(tmp_path)}))
+    ritas = Dashboard(
+        replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key"
+    )
+
+    assert Visitor(harness, "anna", ritas).post("/preflight").status_code == 403
+    assert "have changed" in Visitor(harness, "anna").post("/preflight", test_offer="old").text
+    assert not [*tmp_path.rglob("tests.yml")]

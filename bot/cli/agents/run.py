@@ -40,7 +40,7 @@ from bot.system.terminal import shell_join
 
 NO_SANDBOX_WARNING = (
     "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
-    "credentials. To prevent that, wrap the profile in a container or bubblewrap:\n"
+    "credentials. To prevent that, run the agent in a container or in bubblewrap:\n"
     "see docs/reference/profiles.md#wrap-the-agent"
 )
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."

@@ -30,7 +30,7 @@ from bot.system.terminal import substitute_program_name
 REFRESH_SECONDS = 0.5
 _RIGHT_MARGIN_COLUMNS = 4
 """The columns that are kept free for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
-_COLUMN_NAMES = ("slot", "item", "attempt", "state", "time", "cost")
+_COLUMN_NAMES = ("agent", "issue", "attempt", "state", "time", "cost")
 _ENDINGS_WITH_LOG_HINT = (
     *(
         AgentAttemptEnding.NO_CHANGE,
@@ -64,8 +64,8 @@ def _format_event(event: RunnerEvent) -> str:
     if event.event in ("idle", "notice"):
         return f"{clock_time}  {substitute_program_name(localize_times(detail))}"
     description = {
-        "claimed": f"claimed for attempt {event.attempt} in slot {event.slot}",
-        "resumed": f"resumed in slot {event.slot}",
+        "claimed": f"attempt {event.attempt} begins",
+        "resumed": "its attempt is resumed",
         "started": "the agent started",
         "ended": detail,
     }[event.event]

@@ -108,11 +108,14 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
     other_installations = (
         [] if is_served_as_user(environment) else warn_of_other_writer(reader, session, login)
     )
-    print_safe_text(
-        "\n".join(("", *privacy, *writes.render_lines(login), *other_installations, ""))
+    skips_adoption = options.skips_empty_questions and not _has_anything_to_keep(session, answers)
+    preview = (
+        [f"ecos writes on GitHub as {login}."] if skips_adoption else writes.render_lines(login)
     )
-    needs_question = options.adopt is None and not options.yes
-    adopt = click.confirm("Adopt ecos now?", err=wants_json()) if needs_question else options.adopt
+    print_safe_text("\n".join(("", *privacy, *preview, *other_installations, "")))
+    adopt = options.adopt
+    if adopt is None and not (options.yes or skips_adoption):
+        adopt = click.confirm("May ecos keep these up to date on GitHub?", err=wants_json())
     answers = replace(answers, adopted=bool(adopt))
     warnings = _list_policy_losses(file, answers)
     files.write_policy_file(file, answers, reader.settings)
@@ -124,6 +127,14 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
         | {"warnings": warnings, "privacy": privacy, "other_installations": other_installations}
     )
     return InitOutcome(answers, file, warnings, result)
+
+
+def _has_anything_to_keep(session: ScanSession, answers: InitAnswers) -> bool:
+    """Return whether an adoption could write anything now: at a plan, a link or an open pull request."""
+    state = session.state
+    return bool(answers.masters or state.links) or any(
+        item.is_open_pull for item in state.items.values()
+    )
 
 
 def _read_selection(options: Options) -> RepositorySelection:
@@ -213,7 +224,7 @@ def _choose_and_scan_owners(
     ] or [login]
     if options.yes:
         return scan_owners(proposed)
-    if options.command == "up":  # Its five questions leave none for the owner.
+    if options.command == "up":
         print_safe_text(
             f"Reading the repositories of {', '.join(proposed)}. For others, add --owner NAME."
         )
@@ -234,6 +245,8 @@ def _choose_master_issues(options: Options, plans: PlanMenu) -> tuple[IssueRef, 
     """Return the issues that should get a roll-up, from the options or by asking the user."""
     if options.master or options.yes:
         return plans.resolve_issues(options.master or [plan["item"] for plan in plans.proposed])
+    if options.skips_empty_questions and not plans.listed:
+        return ()
     proposed_rows = " ".join(map(str, range(1, len(plans.proposed) + 1)))
     answer_forms = (
         f"rows of the list, REPO#12, {ALL_PLANS} or {NO_PLANS}"
@@ -241,7 +254,7 @@ def _choose_master_issues(options: Options, plans: PlanMenu) -> tuple[IssueRef, 
         else f"REPO#12 or {NO_PLANS}"
     )
     return prompt_until_valid(
-        f"\nWhich issues should get a roll-up ({answer_forms})?",
+        f"\nWhich plans should ecos follow ({answer_forms})?",
         proposed_rows or NO_PLANS,
         plans.parse_answer,
     )

@@ -26,6 +26,14 @@ class Options:
     """The command that the user typed."""
 
     @property
+    def skips_empty_questions(self) -> bool:
+        """Whether a question that is about nothing yet is left out, and counts as answered with no.
+
+        With ``--replace`` the user has come to choose again, and a silent no would end an adoption.
+        """
+        return self.command == "up" and not self.replace
+
+    @property
     def needs_questions(self) -> bool:
         """Whether the user must be prompted, because the options leave a choice open and ``--yes`` is not given."""
         return not (self.yes or (self.owner and self.master and self.adopt is not None))

@@ -44,7 +44,7 @@ class WritePreview:
                 ),
                 "  ",
             )
-        yield "\nIf you adopt it, it also makes these, and keeps them up to date:"
+        yield "\nIf you allow it, it also makes these (a roll-up is a comment with a plan's progress):"
         yield from (f"  {line}" for line in self.adopted)
         yield "GitHub notifies the subscribers of each issue. ecos closes nothing, and holds back no pull request."
 

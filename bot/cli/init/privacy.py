@@ -29,8 +29,8 @@ def explain_privacy(
     ]
     if any(repository.is_personal for repository in private):
         yield (
-            "ecos names a private item in another private repository if all readers there can read it too "
-            "(`trust_same_readers`). A collaborator whom you add later can read what ecos wrote until then, "
+            "A plan may use the issues and code of several private repositories if the same people can read "
+            "them. A collaborator whom you add later can read what ecos wrote until then, "
             "also in the history of edits."
         )
     if not all(repository.is_personal for repository in private):

@@ -115,7 +115,7 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
             entry.item,
             entry.since,
             is_fault=True,
-            review_url=entry.review_url,
+            review_url=entry.page_url,
         )
     keys = frozenset(
         f"review:{pull.repo}#{pull.number}:{_find_delivered_commit(pull, state)}"
@@ -124,7 +124,7 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
     )
     if entry.pulls:
         return Event(
-            PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since, review_url=entry.review_url
+            PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since, review_url=entry.page_url
         )
     return Event(entry.rule.value, keys, entry.item, entry.since) if keys else None
 

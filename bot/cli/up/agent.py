@@ -9,6 +9,8 @@ from bot.cli.output.formatting import collapse_whitespace
 from bot.config.variables import NO_AGENT
 from bot.errors import Misconfigured
 from bot.features.claims.barriers import list_agent_issues
+from bot.features.plan_finder.facts import FILE_LISTS
+from bot.features.split.names import can_file_issues
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
@@ -71,7 +73,7 @@ def describe_agent_issues(ledger: LedgerView) -> Iterator[str]:
     label = ledger.state.policy.agent_rules.label
     eligible = f"issues with the label {label}" if label else "all issues"
     if not issues:
-        yield f"An agent takes {eligible}, and those on which you press Run. None would start now."
+        yield f"An agent works on the plans that you approve, and on {eligible}. None would start now."
         return
     yield f"An agent takes {eligible} when they are ready, and those on which you press Run:"
     for item in issues[:MAX_LISTED_ISSUES]:
@@ -84,15 +86,17 @@ def describe_agent_issues(ledger: LedgerView) -> Iterator[str]:
 def list_likely_agent_repositories(ledger: LedgerView) -> list[RepoName]:
     """Return the repositories in which an agent will probably work.
 
-    Those with issues that an agent may take come first, and the others follow by their last change.
+    Those with issues that an agent may take come first, then those with other open issues by their last
+    change, and then the rest by their last push.
     """
     state = ledger.state
     newest_first = sorted(state.items, key=lambda item: -state.items[item].updated_at)
     issues = (*list_agent_issues(ledger.state), *newest_first)
+    with_issues = [item.repo for item in issues if is_open_issue_in_served_repo(item, state)]
+    pushed_at = {repo: files.pushed_at for repo, files in FILE_LISTS.of(state).items()}
+    by_last_push = sorted(state.repositories, key=lambda repo: (-pushed_at.get(repo, 0), repo))
     return [
-        *dict.fromkeys(
-            state.repositories[item.repo].snapshot.name
-            for item in issues
-            if is_open_issue_in_served_repo(item, state)
-        )
+        state.repositories[repo].snapshot.name
+        for repo in dict.fromkeys((*with_issues, *by_last_push))
+        if can_file_issues(repo, state)
     ]

@@ -35,7 +35,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
         print_safe_text(
-            "\nNo coding agent is on the PATH. Install one, and run `ecos up --agent PROFILE`."
+            "\nNo coding agent is on the PATH. Install one, and run `ecos up --agent NAME`."
         )
         return NO_AGENT
     with open_ledger_view_or_empty(settings) as ledger:
@@ -71,7 +71,7 @@ def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) 
 
 def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
     print_safe_text(
-        "Unless you wrap it, the agent runs as you, and can read all your files and credentials."
+        "Outside a container, the agent runs as you, and can read all your files and credentials."
     )
     question = f"Which agent should ecos start ({', '.join(candidates)} or {NO_AGENT})?"
     return prompt_until_valid(
@@ -82,8 +82,8 @@ def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
 def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> None:
     """Propose test commands for ``repositories``, and ask the user to confirm them.
 
-    An outage is only reported, so that the answers so far are not lost. ``ecos run tests`` asks the same
-    later.
+    An outage is only reported, so that the answers so far are not lost. A proposal's page offers the
+    same later.
     """
     try:
         proposals = fetch_test_proposals(

@@ -1,11 +1,12 @@
 """Lets the bot of ``ecos up`` check this machine for a preflight, and prints the results that come later."""
 
 import asyncio
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from bot.cli.terminal import Terminal
 from bot.cli.up.needs import print_with_time
-from bot.features.preflight.report import BaseTest, Preflight
+from bot.features.preflight.report import BaseTest, CommandOffer, Preflight
 from bot.features.preflight.texts import describe_base_test
 
 if TYPE_CHECKING:
@@ -19,6 +20,7 @@ class LazyMachine:
         self._terminal = terminal
         self._environment = terminal.load_settings()
         self._machine: LocalMachine | None = None
+        self._accepting = asyncio.Lock()
 
     async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight:
         machine_type = await asyncio.to_thread(_import_machine)
@@ -27,6 +29,17 @@ class LazyMachine:
 
     def list_base_tests(self) -> tuple[BaseTest, ...]:
         return self._machine.list_base_tests() if self._machine else ()
+
+    async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
+        from bot.cli.preflight.command_offers import fetch_offer  # noqa: PLC0415
+
+        return await asyncio.to_thread(fetch_offer, self._terminal, repositories)
+
+    async def accept_tests(self, repositories: Sequence[str], version: str) -> bool:
+        from bot.cli.preflight.command_offers import accept_offer  # noqa: PLC0415
+
+        async with self._accepting:
+            return await asyncio.to_thread(accept_offer, self._terminal, repositories, version)
 
     async def aclose(self) -> None:
         if self._machine:

@@ -25,7 +25,7 @@ from bot.config.variables import (
     read_variables_with_defaults,
 )
 from bot.crews.settings import EXTRACTIVE
-from bot.system.terminal import has_terminal, substitute_program_name
+from bot.system.terminal import has_terminal
 
 
 def prepare_start(
@@ -114,7 +114,8 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
         print_safe_text(f"Now {warning}.")
     if not outcome.answers.adopted:
         print_safe_text(
-            substitute_program_name("To adopt ecos later, run `ecos adopt` while it runs.")
+            "To let ecos also keep progress, links and checks up to date on GitHub, "
+            "comment `/ecos adopt` on a plan."
         )
 
 

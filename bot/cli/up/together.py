@@ -133,9 +133,7 @@ async def _run_agent(
     """
     if agent is None:
         print_safe_text(
-            substitute_program_name(
-                "No agent works on issues. `ecos up --agent PROFILE` starts one."
-            )
+            substitute_program_name("No agent works on issues. `ecos up --agent NAME` starts one.")
         )
     else:
         run_with_limit = await asyncio.to_thread(_import_runner)

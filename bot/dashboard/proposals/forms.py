@@ -18,6 +18,7 @@ from bot.dashboard.proposals.page import (
 )
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
 from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.starting.preflight import accept_test_commands
 from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
     PageOutdated,
@@ -155,6 +156,13 @@ async def _save_draft(form: _Submission) -> str | FormPage:
     return replace(
         page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else SAVED_MESSAGE
     )
+
+
+async def _accept_tests(form: _Submission) -> str | FormPage:
+    """Accept the proposed test commands, and save the edits."""
+    await accept_test_commands(form.viewer, form.request)
+    outcome = await _save_draft(form)
+    return f"{outcome}#preflight" if isinstance(outcome, str) else outcome
 
 
 async def _approve_draft(form: _Submission) -> str:
@@ -319,5 +327,6 @@ DRAFT_BUTTONS = {
     "/actions/approve": partial(_handle_form, _approve_draft),
     "/actions/reject": partial(_handle_form, _reject_draft),
     "/actions/save-draft": partial(_handle_form, _save_draft),
+    "/actions/accept-tests": partial(_handle_form, _accept_tests),
     "/actions/revise": partial(_handle_form, _revise_draft),
 }

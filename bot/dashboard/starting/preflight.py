@@ -1,12 +1,22 @@
 """Shows the operator a plan's preflight, above Approve or on a page of its own."""
 
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
-from bot.features.preflight.report import PreflightRequest
-from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.preflight.report import CommandOffer, Preflight, PreflightRequest, Problem
+from bot.features.preflight.texts import (
+    describe_base_test,
+    describe_command_offer,
+    describe_finding,
+    describe_settings,
+)
+from bot.features.preflight.tools.time_limit import QUICK_CHECK_SECONDS
+from bot.record.plain import to_plain
+from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
 
 
@@ -23,15 +33,50 @@ async def describe_preflight(
         return None
     language = parts.state.policy.language
     tests = preflight.base_tests
+    offer = await _offer_test_commands(preflight, parts)
     return {
         "settings": describe_settings(preflight, language),
         "warnings": [
-            *(describe_finding(finding, language) for finding in preflight.findings),
+            *(
+                describe_command_offer(finding, offer, language)
+                or describe_finding(finding, language)
+                for finding in preflight.findings
+            ),
             *(describe_base_test(test, language) for test in tests if test.has_problem),
         ],
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),
+        "test_offer": to_plain(offer),
     }
+
+
+async def _offer_test_commands(preflight: Preflight, parts: BotParts) -> CommandOffer | None:
+    untested = [
+        finding.subject for finding in preflight.findings if finding.problem is Problem.NO_TESTS
+    ]
+    if untested and parts.preflight and parts.preflight.machine:
+        # Without an offer, the warning names the command that makes one.
+        with suppress(Outage, Misconfigured, TimeoutError):
+            return await wait_for(
+                parts.preflight.machine.offer_tests(untested), QUICK_CHECK_SECONDS
+            )
+    return None
+
+
+async def accept_test_commands(viewer: Viewer, request: Request) -> None:
+    """Save the test commands that the form has shown. They will run on the operator's machine."""
+    service = request.parts.preflight
+    if not (viewer.operates and service and service.machine):
+        raise Forbidden(message("Only the operator of ecos up may accept test commands."))
+    repositories = viewer.audience.state.repositories.values()
+    visible = {str(repository.snapshot.name) for repository in repositories}
+    names = sorted(visible.intersection(request.form.get("untested", "").split()))
+    try:
+        is_saved = await service.machine.accept_tests(names, request.form.get("test_offer", ""))
+    except Misconfigured as error:
+        raise UserMistake(str(error)) from None
+    if not is_saved:
+        raise UserMistake(message("The proposed test commands have changed. Read them again."))
 
 
 @dataclass(frozen=True)
@@ -66,6 +111,13 @@ async def _show_preflight(viewer: Viewer, request: Request) -> PageData:
 
 
 PAGES = tuple(
-    Page(path, message("Before agents start"), "preflight/page.html", _show_preflight, live=False)
+    Page(
+        path,
+        message("Before agents start"),
+        "preflight/page.html",
+        _show_preflight,
+        action=accept_test_commands,
+        live=False,
+    )
     for path in ("/preflight", "/preflight/{owner}/{repo}/{number:int}")
 )

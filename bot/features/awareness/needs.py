@@ -52,7 +52,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
-from bot.state.feature_tables.repairs import get_repair_state, list_repair_causes
+from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, list_repair_causes
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
@@ -104,8 +104,8 @@ class Entry:
     """The pull requests in merge order, if ``item`` is a plan that is reviewed as a whole."""
     unfinished_count: int = 0
     """How many issues of that plan are not part of the review yet."""
-    review_url: str = ""
-    """The address of that plan's review page, if a dashboard runs."""
+    page_url: str = ""
+    """The address of the page with the proposal or the review of agents' work, if a dashboard runs."""
     half_merge: HalfMerge | None = None
 
 
@@ -180,8 +180,15 @@ def collect_needs(
     )
     for name, draft in find_proposals(audience, within):
         key = _build_entry_key(Wait.PROPOSAL, name)
-        entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name))
+        page_url = _build_page_url(f"/drafts/{name}", live)
+        entries.append(
+            Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name, page_url=page_url)
+        )
     return entries
+
+
+def _build_page_url(path: str, live: LiveFacts) -> str:
+    return live.dashboard_url + path if live.dashboard_url else ""
 
 
 def _list_merge_needs(audience: Audience, within: Collection[IssueId] | None) -> Iterator[Entry]:
@@ -211,10 +218,12 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
     state = finder.work.state
     for item, own_pulls in group_by_reviewed_item(pulls, finder).items():
         since = max(state.items[pull].created_at for pull in own_pulls)
+        repository = state.repositories[item.repo].snapshot.name
+        page_url = _build_page_url(f"/review/{repository}/{item.number}", live)
         if item in own_pulls:
-            yield Entry(_build_review_key(item, state), Wait.REVIEW, item, since)
+            page_url = page_url if is_agent_pull(item, state) else ""
+            yield Entry(_build_review_key(item, state), Wait.REVIEW, item, since, page_url=page_url)
             continue
-        page = f"/review/{state.repositories[item.repo].snapshot.name}/{item.number}"
         yield Entry(
             key=_build_entry_key(Wait.REVIEW, item),
             rule=Wait.REVIEW,
@@ -222,7 +231,7 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
             since=since,
             pulls=tuple(own_pulls),
             unfinished_count=count_unfinished_issues(item, finder.work),
-            review_url=live.dashboard_url + page if live.dashboard_url else "",
+            page_url=page_url,
         )
 
 
@@ -309,10 +318,10 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
             pulls=_name_items(entry.pulls, audience, language),
             unfinished=entry.unfinished_count,
             doubtful=count_doubtful_issues(entry.pulls, audience),
-            address=Markdown(entry.review_url),
+            address=Markdown(entry.page_url),
         )
     elif entry.rule is Wait.REVIEW:
-        address = Markdown(f"{pages}/pull/{number}")
+        address = Markdown(entry.page_url or f"{pages}/pull/{number}")
         text = _describe_review(entry.item, address, audience, language)
     elif entry.rule is Wait.PIN:
         words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
@@ -328,6 +337,8 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
         )
     elif entry.rule is Wait.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
+    elif entry.rule is Wait.PROPOSAL and entry.page_url:
+        text = texts.proposal_page(item=item, address=Markdown(entry.page_url))
     elif entry.rule is Wait.PROPOSAL:
         comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
         address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")

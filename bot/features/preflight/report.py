@@ -78,6 +78,20 @@ class PlannedCommands:
 
 
 @dataclass(frozen=True, slots=True)
+class CommandOffer:
+    """The test commands that ecos proposes for repositories that have none."""
+
+    commands: dict[str, str]
+    """The set-up and the tests of each repository, as one line."""
+    unfitting: tuple[str, ...]
+    """The repositories for which ecos knows no command."""
+    file: str
+    """The user's file of accepted commands."""
+    version: str
+    """A hash of ``commands``."""
+
+
+@dataclass(frozen=True, slots=True)
 class BaseTest:
     """A run of a profile's set-up and tests on a repository's default branch."""
 

@@ -1,6 +1,13 @@
 """Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
 
-from bot.features.preflight.report import BaseTest, PlannedAgent, Preflight, PreflightFinding
+from bot.features.preflight.report import (
+    BaseTest,
+    CommandOffer,
+    PlannedAgent,
+    Preflight,
+    PreflightFinding,
+    Problem,
+)
 from bot.record.plain import to_plain
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
@@ -20,6 +27,20 @@ def describe_finding(finding: PreflightFinding, language: Language = Language.EN
     return _render(
         "finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail
     )
+
+
+def describe_command_offer(
+    finding: PreflightFinding, offer: CommandOffer | None, language: Language
+) -> str | None:
+    """Say what ``offer`` proposes for a repository without tests, or return None if it is not about ``finding``."""
+    name = finding.subject
+    if offer is None or finding.problem is not Problem.NO_TESTS:
+        return None
+    if name in offer.commands:
+        return _render("offered_tests", language, repository=name, command=offer.commands[name])
+    if name in offer.unfitting:
+        return _render("no_fitting_tests", language, repository=name, file=offer.file)
+    return None
 
 
 def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:

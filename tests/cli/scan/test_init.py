@@ -92,7 +92,7 @@ def test_init_asks_three_questions_and_repeats_question_after_invalid_answer(
     told = run("init")
 
     assert (told.code, told.err) == (0, "")
-    questions = ("should ecos serve? [octo]", "should get a roll-up", "Adopt ecos now? [y/N]")
+    questions = ("should ecos serve? [octo]", "should ecos follow", "up to date on GitHub? [y/N]")
     assert [told.out.count(question) for question in questions] == [1, 3, 1]
     assert "The list has no row 7" in told.out
     assert "octo/api#7 is no issue" in told.out

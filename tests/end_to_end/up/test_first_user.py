@@ -7,7 +7,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from tests.end_to_end.up.harness import PLAN, merge_only_pull, move_chart_to_app
-from tests.end_to_end.up.laptop import AGENT
+from tests.end_to_end.up.laptop import AGENT, read_page
 
 pytestmark = pytest.mark.anyio
 
@@ -32,7 +32,9 @@ async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(
         laptop.act(acts.Comment, "core", 1, "/ecos approve")
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
-        await up.says(f"waits for your review: {laptop.box.url}/noor/core/pull/{first.at.number}")
+        review = f"/review/noor/core/{first.at.number}"
+        assert await up.says("waits for your review: ") == address.partition("/?")[0] + review
+        assert "issue-2.txt" in await read_page(up, review)
         laptop.act(acts.Comment, "core", first.at.number, "/ecos repair Store the weight too.")
         await up.says(f"updated noor/core#{first.at.number}")
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
@@ -45,7 +47,7 @@ async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(
         assert "daily-minutes 240" in (await laptop.run("run", "status"))[1]
 
     assert (laptop.folder / "opened").read_text().split() == [address]
-    assert up.output.count("/noor/core/issues/1#issuecomment") == 1
+    assert up.output.count("/drafts/") == 1
     assert "can read all your files" in up.output.partition("the agent started")[0]
     assert "noor/core has no test command" in up.output, "--yes accepts none"
     assert (laptop.git.forbidden, [*Path.cwd().iterdir()]) == ([], [])

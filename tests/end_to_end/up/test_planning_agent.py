@@ -25,7 +25,7 @@ async def test_picked_agent_plans_a_sentence_and_a_comment_and_stops_at_ctrl_c(l
         f"test -d core -a -d app && printf %s {shlex.quote(answer)} > ecos-answer.json",
     )
 
-    async with laptop.up(answers=["", "y", "", ""]) as up:
+    async with laptop.up(answers=["", ""]) as up:
         await up.says("also splits your plans")
         await up.says("minutes a day")
         code, output = await laptop.run("split", "Sell gift cards in core and app", "--yes")

@@ -25,7 +25,7 @@ async def test_picked_agent_without_a_reported_cost_reviews_the_plan_under_the_d
     laptop.install(AGENT, _SCRIPT)
     (laptop.folder / "here/plan.md").write_text("# Diary\n\n- [ ] app: Draw a chart\n")
 
-    async with laptop.up(answers=["", "y", "", ""], ECOS_PLANNER="none") as up:
+    async with laptop.up(answers=["", ""], ECOS_PLANNER="none") as up:
         await up.says("also reviews the work")
         await up.says("minutes a day")
         await laptop.run("split", "plan.md", "--repository", "core", "--yes")

@@ -10,6 +10,7 @@ from bot.features.merging.remote_repository import find_remote_repository
 from bot.features.preflight.branch_rules import check_branch_rules
 from bot.features.preflight.report import (
     BaseTest,
+    CommandOffer,
     PlannedAgent,
     Preflight,
     PreflightFinding,
@@ -34,6 +35,12 @@ class RunnerMachine(Protocol):
     async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight: ...
 
     def list_base_tests(self) -> tuple[BaseTest, ...]: ...
+
+    async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
+        """Propose test commands by the files of ``repositories``. Raises Outage and Misconfigured."""
+
+    async def accept_tests(self, repositories: Sequence[str], version: str) -> bool:
+        """Save the commands that ecos proposes, if they are still those of ``version``. Return whether they are."""
 
 
 class PreflightService:

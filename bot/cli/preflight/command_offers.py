@@ -1,0 +1,44 @@
+"""Proposes and saves test commands for the dashboard of ``ecos up``. No command comes from a form."""
+
+import json
+from collections.abc import Sequence
+from hashlib import sha256
+
+from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals
+from bot.cli.terminal import Terminal
+from bot.features.preflight.report import CommandOffer
+from bot.runner.agents.profiles import locate_accepted_tests
+from bot.runner.agents.proposed_tests import accept_tests
+from bot.system.terminal import shell_join
+from bot.vocabulary import RepoName
+
+
+def fetch_offer(terminal: Terminal, repositories: Sequence[str]) -> CommandOffer:
+    return _build_offer(terminal, _fetch_proposals(terminal, repositories))
+
+
+def accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) -> bool:
+    """Save the proposed commands if they are those that the user saw. Return whether they are."""
+    proposals = _fetch_proposals(terminal, repositories)
+    if _build_offer(terminal, proposals).version != version:
+        return False
+    accept_tests(proposals.steps, terminal.environment)
+    return True
+
+
+def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> ProposedTests:
+    names = [RepoName(*name.split("/")) for name in repositories]
+    return fetch_test_proposals(terminal, terminal.load_settings(), names)
+
+
+def _build_offer(terminal: Terminal, proposals: ProposedTests) -> CommandOffer:
+    commands = {
+        name: " && ".join(map(shell_join, (*(steps.setup or ()), *(steps.test or ()))))
+        for name, steps in sorted(proposals.steps.items())
+    }
+    return CommandOffer(
+        commands=commands,
+        unfitting=tuple(proposals.unfitting),
+        file=str(locate_accepted_tests(terminal.environment) or "tests.yml"),
+        version=sha256(json.dumps(commands).encode()).hexdigest(),
+    )
