@@ -33,6 +33,7 @@ from benchmarks import (
     push_check,
     reading,
     reply,
+    review_page,
     run,
     scan,
     sessions,
@@ -60,6 +61,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "sessions": sessions.run,
     "teams": teams.run,
     "dashboard": dashboard.run,
+    "review-page": review_page.run,
     "performance": performance.run,
     "scan": scan.run,
     "run": run.run,
@@ -68,6 +70,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
 }
 SIZES = {
     "run": replace(FULL, repetitions=1),
+    "review-page": replace(FULL, repetitions=3),
     "scan": replace(FULL, repetitions=3),
     "dashboard": replace(FULL, repetitions=1, items=100_000, seconds=25),
     "performance": replace(FULL, repetitions=1),

@@ -67,6 +67,7 @@ ROWS = {
     "teams": {"cold", "warm", "greedy", "capacity 3", "capacity 1000", "team", "heuristic"},
     "run": {"time", "writes", "together", "separate"},
     "push-check": {"2 of 10 files", "2 of 100 files", "10 of 100 files"},
+    "review-page": {"plan", "ten times the lines"},
     "commit-test": {"runner"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}

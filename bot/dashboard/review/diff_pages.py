@@ -46,8 +46,9 @@ async def _show_diff(viewer: Viewer, request: Request) -> PageData:
     query = request.query
     plan = viewer.find_item(**request.path)
     review = await load_review(plan, viewer, request.parts)
-    pull = find_item_by_path(query.get("pull", ""), viewer)
-    row = _index_pulls(review, viewer).get(pull)
+    rows = _index_pulls(review, viewer)
+    pull = find_item_by_path(query["pull"], viewer) if "pull" in query else next(iter(rows), plan)
+    row = rows.get(pull)
     if row is None:
         raise NotFound
     if not await may_fetch_code(pull.repo, viewer):
