@@ -5,12 +5,12 @@ Each handler checks the viewer's role again. Most forms are decided like the mat
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from functools import partial
 
 from bot.dashboard.page import (
     BotParts,
     Forbidden,
+    FormNotice,
     FormPage,
     NotFound,
     PageData,
@@ -19,7 +19,9 @@ from bot.dashboard.page import (
     format_iso_time,
 )
 from bot.dashboard.proposals import forms as draft_forms
+from bot.dashboard.review.dropping import handle_drop
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
+from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
@@ -64,13 +66,6 @@ _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
     "A proposal appears only if a language model finds other work."
 )
-
-
-@dataclass(frozen=True, slots=True)
-class FormNotice:
-    """A message that a form's handler wants shown on the page that had the form."""
-
-    text: str
 
 
 async def describe_open_question(viewer: Viewer, item: IssueId) -> PageData | None:
@@ -319,6 +314,8 @@ FORM_HANDLERS: dict[
     TYPED_PLAN_ROUTE: handle_typed_plan,
     "/actions/run": _handle_run,
     "/actions/changes": _handle_change_request,
+    **REMARK_BUTTONS,
+    "/actions/drop": handle_drop,
     "/actions/stop": _handle_stop,
     "/actions/release": _handle_release,
     "/actions/answer": _handle_answer,

@@ -160,6 +160,15 @@ class FormPage:
     confirmation: str = ""
 
 
+@dataclass(frozen=True, slots=True)
+class FormNotice:
+    """A message that a form's handler wants shown on the next page."""
+
+    text: str
+    path: str = ""
+    """The next page, if that is not the one that had the form."""
+
+
 class NotFoundWithPage(NotFound):
     """Makes the dashboard answer 404 with ``page``, which says where to go instead."""
 

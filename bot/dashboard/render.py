@@ -12,6 +12,8 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
 from bot.dashboard.page import NotFound, Page, PageData
+from bot.dashboard.review.diffs import reveal_hidden_characters
+from bot.dashboard.review.remarks.lines import index_lines, place_remarks
 from bot.dashboard.translation import Translations
 from bot.system.local_time import to_local_time
 from bot.vocabulary import Language
@@ -98,6 +100,8 @@ def get_template_environment(language: Language) -> Environment:
     environment.install_gettext_translations(translations, newstyle=True)  # type: ignore[attr-defined]
     environment.policies["ext.i18n.trimmed"] = True
     environment.globals.update(asset=_build_asset_url, key=_build_element_id)
+    environment.globals.update(index_lines=index_lines, place_remarks=place_remarks)
+    environment.filters["revealed"] = reveal_hidden_characters
     environment.filters["translated"] = translations.gettext
     environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))
     return environment

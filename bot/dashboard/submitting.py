@@ -53,6 +53,14 @@ def format_item_path(viewer: Viewer, item: IssueId) -> str:
     return f"{viewer.audience.state.repositories[item.repo].snapshot.name}/{item.number}"
 
 
+def find_item_by_path(viewer: Viewer, path: str) -> IssueId:
+    """Return the item ``OWNER/REPO/NUMBER``. Raises NotFound."""
+    names = path.split("/")
+    if len(names) != 3:
+        raise NotFound
+    return viewer.find_item(*names)
+
+
 async def submit_for_decision(
     parts: BotParts, inbound: FeatureInbound, *texts: Text
 ) -> Sequence[Message]:
@@ -87,10 +95,7 @@ async def authorize_form_item(
 
     The check comes first, so that a viewer who lacks the role adds nothing to the log.
     """
-    names = request.form.get("item", "").split("/")
-    if len(names) != 3:
-        raise NotFound
-    item = viewer.find_item(*names)
+    item = find_item_by_path(viewer, request.form.get("item", ""))
     if not (await viewer.role(item.repo)).is_at_least(needed):
         raise Forbidden(_NO_RIGHT_MESSAGE)
     return item

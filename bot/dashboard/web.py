@@ -21,7 +21,7 @@ from bot.config.dashboard import (
     AnonymousAccess,
     DashboardSettings,
 )
-from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, FormNotice
+from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
 from bot.dashboard.laptop import is_on_laptop
@@ -29,6 +29,7 @@ from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
 from bot.dashboard.page import (
     BotParts,
     Forbidden,
+    FormNotice,
     FormPage,
     NotFound,
     NotFoundWithPage,
@@ -62,9 +63,11 @@ from bot.dashboard.render import (
     render_json_response,
     serve_static_file,
 )
-from bot.dashboard.review import diff_pages
+from bot.dashboard.review import diff_pages, dropping
 from bot.dashboard.review import page as review
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE
+from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
+from bot.dashboard.review.remarks.unsent import BOX_PREFIX, join_typed_remarks
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
 from bot.dashboard.starting import preflight
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
@@ -88,7 +91,7 @@ MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
 """The limit for a plan or a proposal. It is more than they need, so that a text which is too long comes back."""
-_LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS)
+_LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *REMARK_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
@@ -107,6 +110,7 @@ def list_all_pages() -> tuple[Page, ...]:
         *deliveries.PAGES,
         *diff_pages.PAGES,
         *drafts.PAGES,
+        *dropping.PAGES,
         *ecosystem.PAGES,
         *home.PAGES,
         *issues.PAGES,
@@ -307,7 +311,9 @@ class Dashboard:
         form = await _read_form(http)
         is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if not is_cross_site:  # An error page gives it back, also if the sign-in has ended.
-            http.state.typed_text = form.get("text") or format_for_copying(form)
+            http.state.typed_text = (
+                form.get("text") or join_typed_remarks(form) or format_for_copying(form)
+            )
         if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:
                 raise self._build_sign_in_error()
@@ -333,9 +339,8 @@ class Dashboard:
                 if isinstance(outcome, FormNotice)
                 else CONFIRMATIONS.get(http.scope["path"])
             )
-            response = RedirectResponse(
-                outcome if isinstance(outcome, str) else _get_referrer_path(http), 303
-            )
+            next_path = outcome.path if isinstance(outcome, FormNotice) else outcome
+            response = RedirectResponse(next_path or _get_referrer_path(http), 303)
             if confirmation:
                 self.cookies.set(
                     response, "done", self.cookies.build_signed_value("done", confirmation)
@@ -411,7 +416,9 @@ async def _read_form(http: Http) -> dict[str, str]:
         field_count += chunk.count(b"&")
         if len(body) > max_bytes or field_count > MAX_FORM_FIELDS:
             raise UserMistake(message("This form is too long. Go back and shorten it."))
-    return dict(parse_qsl(body.decode(errors="replace")))
+    fields = parse_qsl(body.decode(errors="replace"), keep_blank_values=True)
+    # An empty field counts as missing, except that emptying a remark removes it.
+    return {name: value for name, value in fields if value or name.startswith(BOX_PREFIX)}
 
 
 def _describe_error(error: Exception) -> tuple[int, str, str]:

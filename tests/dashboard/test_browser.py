@@ -50,6 +50,7 @@ def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: 
         paths = [path for path in paths if not path.endswith("/approve")]  # A form leads there.
         # Only a large review, or one that has changed, links to these.
         paths = [path for path in paths if not path.endswith(("}/diff", "}/new"))]
+        paths.remove("/drop/{owner}/{repo}/{number:int}")  # A form leads there too.
         paths.remove("/preflight")  # Only a failed test links to it.
         paths.remove("/plan-files")  # The demo has no such files, so nothing links to their list.
         assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0

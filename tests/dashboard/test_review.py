@@ -19,7 +19,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
-from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
@@ -166,11 +166,11 @@ def test_review_missing_a_reported_pull_request_is_marked_incomplete_and_offers_
     assert path_of(harness, "merge") in anna.html(path_of(harness))
 
 
-def test_changes_requested_on_the_review_page_reach_the_agent_context():
+def test_changes_requested_by_the_form_of_one_item_reach_the_agent_context():
     harness = RunHarness()
     harness.deliver(harness.job())
     tom = Visitor(harness, "tom")
-    form = parse_form_fields(tom.html(path_of(harness)), "/actions/changes")
+    form = {"item": "gerivdb/WAZAA/60"}
     assert "<textarea" not in Visitor(harness, "rita").html(path_of(harness))
 
     assert tom.post("/actions/changes", **form, text="Round half to even.").status_code == 303

@@ -12,6 +12,7 @@ from bot.features.ci.rerun import RerunFailedJobs
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.confirmation import CloseUnchanged
 from bot.features.claims.holds.ending import EndQuestion
+from bot.features.claims.repairs.remark_comments import PostRemark
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
@@ -30,10 +31,12 @@ from bot.features.runs.drops.closing import CloseDropped
 from bot.features.runs.removals.reopening import ReopenUnfinished
 from bot.features.split.empty_plan import CloseEmptyPlan
 from bot.features.split.writes import ClosePart, FilePart, IssueAsFiled
+from bot.github.files.patch_lines import PatchLine
 from bot.github.port import Call
 from bot.github.writes import marker
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
 from bot.github.writes.label import Label
+from bot.github.writes.line_comment import CommentedLine
 from bot.github.writes.marker import strip_marker
 from bot.github.writes.new_issue import NewIssue
 from bot.github.writes.own_comments import build_thread_path
@@ -63,6 +66,7 @@ from bot.record.leaving import DeleteReplies
 from bot.record.link import Link, Provenance
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
+from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.text.section import hash_section_content, set_section
 from bot.vocabulary import (
@@ -380,6 +384,18 @@ def pull(stage: ActionHarness) -> Issue:
     return stage.world.store.issues[IssueId(stage.item.repo, number or 0)]
 
 
+def a_line_remark(stage: ActionHarness) -> WriteTask:
+    opened = pull(stage)
+    assert opened.branch is not None
+    line = CommentedLine(opened.branch.head, ".github/ecos.yml", PatchLine("+", 1, "checks: maybe"))
+    return stage.task(PostRemark(opened.at, "anna", Span(TextId("t"), 0, 1)), text=TEXT, plan=line)
+
+
+def list_remarks(stage: ActionHarness) -> list[str]:
+    comments = stage.world.store.comments.values()
+    return [strip_marker(comment.body) for comment in comments if comment.author == stage.me]
+
+
 def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> WriteTask:
     pull_request = pull(stage)
     assert pull_request.branch is not None
@@ -418,6 +434,7 @@ MIRROR, SECTION, RESTORE = (
 )
 CASES = {
     "a reply": Case((Reply, None), "POST", a_reply, ActionHarness.comments, [TEXT]),
+    "a remark on a line": Case((PostRemark, None), "POST", a_line_remark, list_remarks, [TEXT]),
     "a reaction": Case((React, None), "POST", a_reaction, ActionHarness.reactions, ["eyes"]),
     "a reaction to a comment": Case(
         (React, None), "POST", a_reaction_to_a_comment, reactions_to_the_comment, ["rocket"]

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import asdict
 
 from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.review.remarks.showing import count_unsent_remarks
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import RequestMerge, ShownPull
@@ -46,7 +47,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
     language = audience.state.policy.language
     send = request.parts.calls.ports.github.send
     may_write = await viewer.has_permission(Permission.WRITE, item.repo)
-    described = describe_merge(item, MergeListing({}, ()), audience, language)
+    listing = MergeListing({}, ())
+    described = describe_merge(item, listing, audience, language)
     if may_write and not described.is_running:
         listing = await fetch_merge_listing(item, audience, send)
         described = describe_merge(item, listing, audience, language)
@@ -59,11 +61,13 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
         for row in described.pulls
         if reviewed is not None and row.head not in reviewed.split(",")
     ]
+    unsent = count_unsent_remarks(viewer, request.parts, (item, *listing.pulls))
     return {
         "item": viewer.describe_item(item),
         "is_plan": item in audience.work.masters,
         "pulls": [asdict(row) for row in described.pulls],
         "unreviewed": [asdict(row) for row in unreviewed],
+        "unsent_remarks": [asdict(row) for row in unsent],
         "left_out": [asdict(row) for row in described.left_out],
         "warnings": [asdict(row) for row in described.warnings],
         "is_merged": described.is_merged,

@@ -10,7 +10,9 @@ from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.new_changes import fetch_new_changes
 from bot.dashboard.review.page import load_review, may_fetch_code
-from bot.dashboard.review.progress import find_item_by_path
+from bot.dashboard.review.remarks.rows import Remarking
+from bot.dashboard.review.remarks.showing import describe_remarks
+from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review_data import NamedItem, PullReview, Review
@@ -37,6 +39,7 @@ class _DiffPage:
     item: NamedItem
     """The item under review."""
     pull_requests: list[_PullDiff]
+    remarking: Remarking
     is_one_file: bool = False
     gone: tuple[NamedItem, ...] = ()
     """The pull requests that the viewer saw in the review, and that have left it."""
@@ -47,7 +50,7 @@ async def _show_diff(viewer: Viewer, request: Request) -> PageData:
     plan = viewer.find_item(**request.path)
     review = await load_review(plan, viewer, request.parts)
     rows = _index_pulls(review, viewer)
-    pull = find_item_by_path(query["pull"], viewer) if "pull" in query else next(iter(rows), plan)
+    pull = find_item_by_path(viewer, query["pull"]) if "pull" in query else next(iter(rows), plan)
     row = rows.get(pull)
     if row is None:
         raise NotFound
@@ -76,9 +79,12 @@ async def _show_diff(viewer: Viewer, request: Request) -> PageData:
         if not changes.files:
             raise NotFound
     diff = await builder.add_lines(link, branch, changes, is_one_file=is_one_file)
+    remarking = await describe_remarks(viewer, request, plan, [pull])
     shown = _PullDiff(item=row.item, diff=diff)
     data: PageData = to_plain(
-        _DiffPage(item=review.item, pull_requests=[shown], is_one_file=is_one_file)
+        _DiffPage(
+            item=review.item, pull_requests=[shown], remarking=remarking, is_one_file=is_one_file
+        )
     )
     return data
 
@@ -128,20 +134,21 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
         heads = {pull: entry.diff.commit for pull, entry in shown.items() if entry.diff}
         with suppress(Outage):
             builder.progress.record_new_changes(heads, are_read=False)
+    remarking = await describe_remarks(viewer, request, plan, [*shown])
     gone = tuple(
         from_plain(NamedItem, viewer.describe_item(pull))
         for pull in seen_heads
         if pull not in rows and pull in viewer.audience.state.items
     )
     data: PageData = to_plain(
-        _DiffPage(item=review.item, pull_requests=[*shown.values()], gone=gone)
+        _DiffPage(item=review.item, pull_requests=[*shown.values()], remarking=remarking, gone=gone)
     )
     return data
 
 
 def _index_pulls(review: Review, viewer: Viewer) -> dict[IssueId, PullReview]:
     return {
-        find_item_by_path(f"{row.item.repository}/{row.item.number}", viewer): row
+        find_item_by_path(viewer, f"{row.item.repository}/{row.item.number}"): row
         for row in review.pull_requests
     }
 

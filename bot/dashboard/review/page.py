@@ -1,5 +1,7 @@
 """Adds GitHub's diffs and checks, and the viewer's buttons to the review of a plan."""
 
+import asyncio
+
 from bot.dashboard.actions import describe_open_question
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
@@ -8,6 +10,7 @@ from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import build_overview
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
+from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row
 from bot.dashboard.review.story import add_stories
 from bot.dashboard.translation import message
@@ -64,7 +67,10 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         await _prepare_row(row, pull, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
-    await add_branches(fetches, plan, viewer, request)
+    _, remarking = await asyncio.gather(
+        add_branches(fetches, plan, viewer, request),
+        describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
+    )
     for row in rows:
         await add_stories(row, _find_item(row.item, viewer), viewer, parts)
         fit_proofs(row)
@@ -76,6 +82,7 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     return {
         **to_plain(review),
         "overview": to_plain(overview),
+        "remarking": to_plain(remarking),
         "is_plan": is_plan,
         "longest": MAX_ANSWER_LENGTH,
     }

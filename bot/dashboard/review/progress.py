@@ -4,9 +4,10 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from bot.dashboard.page import BotParts, NotFound, Request, Viewer
+from bot.dashboard.page import BotParts, Request, Viewer
+from bot.dashboard.review.remarks.unsent import save_typed_remarks
 from bot.dashboard.review.store import NoteKind, NoteStore
-from bot.dashboard.submitting import PageOutdated
+from bot.dashboard.submitting import PageOutdated, find_item_by_path
 from bot.vocabulary import IssueId
 
 VIEWED_ROUTE = "/actions/viewed"
@@ -94,6 +95,8 @@ class ReadingProgress:
 
 async def handle_viewed(viewer: Viewer, request: Request) -> None:
     """Set or clear a file's mark. The button is named ``viewed`` or ``unviewed``, with the value ``PLAN@MARK``."""
+    if "review" in request.form:
+        save_typed_remarks(viewer, request)
     form = request.form
     plan, mark = _parse_item_and_hash(form.get("viewed") or form.get("unviewed", ""), viewer)
     ReadingProgress(request.parts, viewer, plan).set_mark(mark, viewed="viewed" in form)
@@ -101,8 +104,10 @@ async def handle_viewed(viewer: Viewer, request: Request) -> None:
 
 async def handle_read(viewer: Viewer, request: Request) -> str:
     """Mark the new changes as read, and lead to the review. The button's value is ``PLAN PULL@HEAD …``."""
+    if "review" in request.form:
+        save_typed_remarks(viewer, request)
     plan_path, *pulls = request.form.get("read", "").split(" ", MAX_HEADS)
-    progress = ReadingProgress(request.parts, viewer, find_item_by_path(plan_path, viewer))
+    progress = ReadingProgress(request.parts, viewer, find_item_by_path(viewer, plan_path))
     heads = dict(_parse_item_and_hash(pull, viewer) for pull in pulls)
     progress.record_new_changes(heads, are_read=True)
     return f"/review/{plan_path}"
@@ -112,12 +117,4 @@ def _parse_item_and_hash(value: str, viewer: Viewer) -> tuple[IssueId, str]:
     path, _, digest = value.partition("@")
     if not _HASH.fullmatch(digest):
         raise PageOutdated
-    return find_item_by_path(path, viewer), digest
-
-
-def find_item_by_path(path: str, viewer: Viewer) -> IssueId:
-    """Return the item ``OWNER/REPO/NUMBER``. Raises NotFound."""
-    names = path.split("/")
-    if len(names) != 3:
-        raise NotFound
-    return viewer.find_item(*names)
+    return find_item_by_path(viewer, path), digest

@@ -39,5 +39,7 @@ def list_patch_lines(patch: str) -> Iterator[PatchLine]:
 def find_same_line(wanted: PatchLine, lines: Iterable[PatchLine]) -> PatchLine | None:
     """Return the line with the text and side of ``wanted``: the one with its number, or else the only one."""
     equal = [line for line in lines if (line.on_base, line.code) == (wanted.on_base, wanted.code)]
-    only = equal[0] if len(equal) == 1 else None
+    # A blank line or a bracket is not recognisable by its text.
+    is_distinct = len(equal) == 1 and any(map(str.isalnum, wanted.code))
+    only = equal[0] if is_distinct else None
     return next((line for line in equal if line.number == wanted.number), only)

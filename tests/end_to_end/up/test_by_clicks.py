@@ -116,8 +116,8 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         assert core.open
         assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
         await click("", ("link", "Review the plan"), ("text", "All open work has a pull request"))
-        wish = ("textbox", "What should the agent change", "Store the weight too.")
-        await click(review, wish, ("button", "Request changes"))
+        wish = ("textbox", "What should change in core#2", "Store the weight too.")
+        await click(review, wish, ("button", "Send"))
         await up.says(f"updated noor/core#{core.at.number}")
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         await up.says(f"noor/app#{app.at.number} needs no change")

@@ -45,7 +45,7 @@ class DropEffects(FeatureDetail):
 
 @kind("drop-called")
 class DropCalled(FeatureInbound):
-    """The operator drops the issue ``item``."""
+    """A person drops the issue ``item`` on the terminal or the dashboard, which has checked their rights."""
 
     item: IssueId
     by: Actor

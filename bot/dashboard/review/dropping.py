@@ -1,0 +1,104 @@
+"""The page that says what dropping an issue does, and the form that confirms it."""
+
+from dataclasses import asdict, dataclass, replace
+from hashlib import sha256
+
+from bot.dashboard.page import Forbidden, FormNotice, Page, PageData, Request, Viewer
+from bot.dashboard.submitting import (
+    PageOutdated,
+    find_item_by_path,
+    format_item_path,
+    submit_for_decision,
+)
+from bot.dashboard.translation import message
+from bot.features.checks.review_data import NamedItem
+from bot.features.runs.drops.effects import fetch_drop_effects
+from bot.features.runs.drops.facts import DropCalled, DropEffects
+from bot.features.runs.drops.texts import describe_effects
+from bot.record.plain import from_plain
+from bot.state.feature_tables.drops import DROPS
+from bot.vocabulary import IssueId, Permission
+
+_NO_RIGHT = message("To drop an issue, you need write rights in its repository.")
+
+
+@dataclass(frozen=True, kw_only=True)
+class DropQuestion:
+    item: NamedItem
+    review: str
+    """The review to return to, as ``OWNER/REPO/NUMBER``."""
+    sentences: list[str]
+    version: str | None
+    """Identifies the effects that are shown. It is None if the drop is refused."""
+
+
+async def _fetch_effects(issue: IssueId, request: Request) -> DropEffects:
+    # Work that the viewer cannot see must be tested again too.
+    return await fetch_drop_effects(
+        issue, request.parts.state, request.parts.calls.ports.github.send
+    )
+
+
+def _describe_effects(effects: DropEffects, viewer: Viewer) -> list[str]:
+    audience = viewer.audience
+    items = audience.state.items
+    visible = replace(
+        effects,
+        pull=effects.pull if effects.pull and effects.pull.repo in viewer.sees else None,
+        built_on_it=tuple(item for item in effects.built_on_it if item in items),
+        waiting_for_it=tuple(item for item in effects.waiting_for_it if item in items),
+    )
+    return [*map(str, describe_effects(visible, audience, audience.state.policy.language))]
+
+
+def _compute_version(sentences: list[str]) -> str:
+    return sha256(ascii(sentences).encode()).hexdigest()[:16]
+
+
+async def _show_drop(viewer: Viewer, request: Request) -> PageData:
+    issue = viewer.find_item(**request.path)
+    path = request.query.get("review")
+    review = find_item_by_path(viewer, path) if path else issue
+    sentences = [_NO_RIGHT]
+    version = None
+    if await viewer.has_permission(Permission.WRITE, issue.repo):
+        effects = await _fetch_effects(issue, request)
+        sentences = _describe_effects(effects, viewer)
+        version = None if effects.refusal else _compute_version(sentences)
+    question = DropQuestion(
+        item=from_plain(NamedItem, viewer.describe_item(issue)),
+        review=format_item_path(viewer, review),
+        sentences=sentences,
+        version=version,
+    )
+    return asdict(question)
+
+
+async def handle_drop(viewer: Viewer, request: Request) -> FormNotice:
+    """Drop the form's issue, unless that now has other effects than its page showed."""
+    assert viewer.user is not None
+    issue = find_item_by_path(viewer, request.form.get("item", ""))
+    review = find_item_by_path(viewer, request.form.get("review", ""))
+    if not (await viewer.role(issue.repo)).is_at_least(Permission.WRITE):
+        raise Forbidden(_NO_RIGHT)
+    effects = await _fetch_effects(issue, request)
+    version = _compute_version(_describe_effects(effects, viewer))
+    if not effects.refusal and version == request.form.get("version"):
+        await submit_for_decision(request.parts, DropCalled(issue, viewer.user, effects))
+    elif issue not in DROPS.of(
+        request.parts.state
+    ):  # Else this is the second half of a double click.
+        raise PageOutdated
+    notice = message("The issue is dropped. Its pull request is not merged while it has that work.")
+    return FormNotice(notice, f"/review/{format_item_path(viewer, review)}")
+
+
+PAGES = (
+    Page(
+        "/drop/{owner}/{repo}/{number:int}",
+        message("Drop"),
+        "review/drop.html",
+        _show_drop,
+        live=False,
+    ),
+)

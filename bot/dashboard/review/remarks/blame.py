@@ -1,0 +1,42 @@
+"""Finds the issue of a joint pull request whose work a line is."""
+
+from bot.dashboard.page import BotParts
+from bot.dashboard.review.changes import DiffFetcher
+from bot.dashboard.review.remarks.unsent import Line
+from bot.features.checks.review_data import NamedItem, PullReview
+from bot.github.files.patch_lines import list_patch_lines
+from bot.vocabulary import IssueId
+
+
+async def find_issue_of_line(
+    line: Line, pull: IssueId, review: PullReview, parts: BotParts
+) -> NamedItem | None:
+    """Return the issue in whose diff ``line`` was shown, or else the one that wrote the line or changed its file.
+
+    The result is None if that fits no issue, or several. Raises Outage.
+    """
+    issues = {
+        delivery.commit: issue.item for issue in review.issues for delivery in issue.deliveries
+    }
+    if line.in_commit_diff:
+        return issues.get(line.commit)
+    if len(review.issues) == 1:
+        return review.issues[0].item
+    fetcher = parts.get_shared(DiffFetcher)
+    wanted = line.to_patch_line()
+    by_number = set[NamedItem]()
+    by_text = set[NamedItem]()
+    by_file = set[NamedItem]()
+    for commit in (await fetcher.fetch_branch(pull)).commits:
+        issue = issues.get(commit.sha)
+        files = (await fetcher.fetch_diff(pull.repo, commit)).files if issue else ()
+        file = next((file for file in files if file.filename == line.path), None)
+        if issue and file:
+            by_file.add(issue)
+            for changed in list_patch_lines(file.patch or ""):
+                if (changed.sign, changed.code) == (wanted.sign, wanted.code):
+                    (by_number if changed == wanted else by_text).add(issue)
+        if commit.sha == line.commit:
+            break
+    candidates = by_number or by_text or by_file
+    return candidates.pop() if len(candidates) == 1 else None

@@ -1,0 +1,103 @@
+"""Fetches and caches the unresolved comments that were written on the lines of pull requests on GitHub."""
+
+from dataclasses import dataclass
+from functools import partial
+
+from bot.api.caller import Caller
+from bot.api.comments import is_worth_reading
+from bot.bounded_cache import BoundedCache
+from bot.dashboard.page import BotParts
+from bot.dashboard.review.diffs import reveal_hidden_characters
+from bot.dashboard.review.remarks.rows import RemarkRow
+from bot.dashboard.review.remarks.unsent import Line, Remark
+from bot.dashboard.starting.offers import act_as_operator
+from bot.dashboard.threads import SharedJobs
+from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.merging.remarks import is_by_person
+from bot.github.feedback import FeedbackReader, LineComment
+from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
+from bot.github.objects import GHOST, to_actor, to_instant
+from bot.vocabulary import IssueId, IssueRef
+
+MAX_CACHED_PULLS = 200
+MAX_COMMENTS_PER_PULL = 100
+CACHE_MS = 30_000
+"""For this long GitHub is not asked again, unless ecos hears of a change of the pull request."""
+
+
+@dataclass(frozen=True, slots=True)
+class PullComments:
+    rows: tuple[RemarkRow, ...] = ()
+    is_complete: bool = False
+    version: object = None
+
+
+class CommentFetcher:
+    """Keeps the comments of pull requests as last fetched. It checks no rights of viewers."""
+
+    def __init__(self, parts: BotParts) -> None:
+        self._parts = parts
+        self._cache = BoundedCache[IssueId, PullComments](MAX_CACHED_PULLS)
+        self._jobs = SharedJobs[None](max_concurrent=4)
+
+    def get_comments(self, pull: IssueId) -> PullComments:
+        return self._cache.get(pull) or PullComments()
+
+    async def refresh_comments(self, pull: IssueId) -> None:
+        """Fetch the comments of ``pull`` if they may have changed. Raises Outage."""
+        state = self._parts.state
+        version = state.items.get(pull), state.heads.get(pull), self._parts.now() // CACHE_MS
+        if self.get_comments(pull).version != version:
+            await self._jobs.run(pull, partial(self._fetch_comments, pull, version))
+
+    async def _fetch_comments(self, pull: IssueId, version: object) -> None:
+        state = self._parts.state
+        repository = state.repositories.get(pull.repo)
+        if repository is None or repository.installation is None:
+            return
+        ref = IssueRef(repository.snapshot.name, pull.number)
+        reader = FeedbackReader(
+            self._parts.calls.ports.github.send, repository.installation, ref, {}
+        )
+        newest_first = [
+            comment
+            for comment in await reader.fetch_unresolved_line_comments()
+            if is_worth_reading(state, comment.user, comment.body)
+        ]
+        shown = sorted(newest_first[:MAX_COMMENTS_PER_PULL], key=lambda comment: comment.id)
+        operator = await act_as_operator(self._parts)
+        rows = [await _describe_comment(comment, pull, ref, operator) for comment in shown]
+        is_complete = "line_comments" not in reader.missing and len(shown) == len(newest_first)
+        self._cache.put(pull, PullComments(tuple(rows), is_complete, version))
+
+
+async def _describe_comment(
+    comment: LineComment, pull: IssueId, ref: IssueRef, operator: Caller
+) -> RemarkRow:
+    author = to_actor(comment.user, GHOST)
+    body = comment.body or ""
+    passage = await operator.attribute_comment(pull, body, author, to_instant(comment.created_at))
+    text = reveal_hidden_characters(body).strip()
+    if len(text) > MAX_ANSWER_LENGTH:
+        text = f"{text[: MAX_ANSWER_LENGTH - 1]}…"
+    line = _find_commented_line(comment)
+    return RemarkRow(
+        kind="comment",
+        remark=Remark(f"{ref.repo}/{ref.number}", line=line, text=text, is_on_github=True),
+        by=author.login,
+        comment=comment.id,
+        url=f"{operator.ports.pages}/{ref.repo}/pull/{ref.number}#discussion_r{comment.id}",
+        path=comment.path,
+        is_outdated=line is not None and comment.line is None,
+        may_pass_on=passage.origin == "maintainer" and is_by_person(body),
+    )
+
+
+def _find_commented_line(comment: LineComment) -> Line | None:
+    """Return the line as it was when the comment was written: GitHub's hunk ends with it."""
+    hunk = [*list_patch_lines(comment.diff_hunk or "")]
+    if comment.subject_type == "file" or not (hunk and comment.original_commit_id):
+        return None
+    last = hunk[-1]
+    code = reveal_hidden_characters(last.code)[:MAX_CODE_LENGTH]
+    return Line(comment.original_commit_id, comment.path, max(last.number, 1), last.on_base, code)

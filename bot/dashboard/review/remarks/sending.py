@@ -1,0 +1,215 @@
+"""Sends a viewer's remarks to the repairs that they are for. What is refused stays unsent, with the reason."""
+
+import asyncio
+from collections import defaultdict
+from dataclasses import dataclass, field, replace
+
+from bot.dashboard.page import BotParts
+from bot.dashboard.review.remarks.blame import find_issue_of_line
+from bot.dashboard.review.remarks.showing import list_sent_remarks
+from bot.dashboard.review.remarks.unsent import Remark, UnsentRemarks
+from bot.dashboard.submitting import find_item_by_path, raise_if_refused, submit_for_decision
+from bot.dashboard.translation import message
+from bot.errors import Outage, UserMistake
+from bot.features.checks.review import describe_review
+from bot.features.checks.review_data import NamedItem, PullReview
+from bot.features.claims.messages import PlanStillStopped
+from bot.features.claims.repairs.commands import RepairStopsMerge, RepairWaits
+from bot.features.claims.repairs.remarks import RemarksSubmitted, SentRemark
+from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.record.message import Message
+from bot.record.text import Span, Text
+from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.repairs import LinePlace
+from bot.state.model import State
+from bot.vocabulary import IssueId, Permission, UserId
+
+MAX_CHARS_PER_REPAIR = 16_000
+"""What the remarks of one repair may take of the agent's context, which leaves out entries when it is full."""
+_ENTRY_CHARS = 300
+"""What a remark takes there besides its text, path and code."""
+
+_SENT = message("Your remarks are sent. The agents get them with their next attempt.")
+_NOTHING_TO_SEND = message("No remark is left to send.")
+_SOME_REFUSED = message(
+    "Not all remarks were sent. The others are still here, each with the reason."
+)
+_NOTICES: dict[type[Message], str] = {
+    RepairStopsMerge: message(
+        "Your remarks are sent. That stops the merge of their pull requests."
+    ),
+    RepairWaits: message(
+        "Your remarks are sent, but an issue has used up its time or money. Answer its question to go on."
+    ),
+    PlanStillStopped: message(
+        "Your remarks are sent, but the plan is stopped. ecos release PLAN lets it go on."
+    ),
+}
+_TOO_LONG = message("A remark may have 4,000 characters. Shorten it.")
+_TOO_MUCH = message("One repair cannot take more remarks. Send this one after that repair.")
+_NO_PULL = message("Its pull request is closed or merged, or no agent can repair it.")
+_NO_ISSUE = message("Its issue is closed, dropped, or no longer in this pull request.")
+_NO_RIGHT = message("You need triage rights in each repository that this remark goes to.")
+_NO_ANSWER = message("GitHub or a part of ecos does not answer. Try again in a minute.")
+
+
+@dataclass
+class _Batch:
+    """What is sent to one pull request."""
+
+    waiting: list[Remark]
+    """The remarks that its repairs will have, also the earlier ones."""
+    remarks: dict[Remark, SentRemark] = field(default_factory=dict)
+    texts: list[Text] = field(default_factory=list)
+
+
+def build_sending_locks(parts: BotParts) -> defaultdict[UserId, asyncio.Lock]:
+    """Return a lock for each viewer, so that the second request of a double click sees what the first has sent."""
+    return defaultdict(asyncio.Lock)
+
+
+class RemarkSender:
+    """Sends the remarks of one review, once."""
+
+    def __init__(self, unsent: UnsentRemarks) -> None:
+        self._unsent = unsent
+        self._viewer = unsent.viewer
+        self._parts = unsent.parts
+        audience = self._viewer.audience
+        review = describe_review(unsent.plan, audience, audience.language, self._viewer.live)
+        self._pulls = {
+            _format_path(pull.item): pull for pull in review.pull_requests if pull.repairable
+        }
+        self._batches: dict[IssueId, _Batch] = {}
+        self._refusals: dict[Remark, str] = {}
+        self._notice = _SENT
+
+    async def send_remarks(self) -> str:
+        """Send all unsent remarks, and return the sentence that tells the viewer how that went."""
+        remarks = self._unsent.load()
+        if not remarks:
+            return _NOTHING_TO_SEND
+        for remark in remarks:
+            try:
+                await self._add_remark(remark)
+            except (UserMistake, Outage) as error:
+                self._refusals[remark] = _explain_error(error)
+        for pull, batch in self._batches.items():
+            try:
+                await self._submit_batch(pull, batch)
+            except (UserMistake, Outage) as error:
+                self._refusals |= dict.fromkeys(batch.remarks, _explain_error(error))
+        sent = remarks.keys() - self._refusals.keys()
+        # Another tab may have saved a remark meanwhile.
+        left = (remark for remark in self._unsent.load() if remark not in sent)
+        self._unsent.save({remark: self._refusals.get(remark, "") for remark in left})
+        return _SOME_REFUSED if self._refusals else self._notice
+
+    async def _add_remark(self, remark: Remark) -> None:
+        """Add ``remark`` to the batch of each of its pull requests, or to none. Raises UserMistake and Outage."""
+        if len(remark.text) > MAX_ANSWER_LENGTH:
+            raise UserMistake(_TOO_LONG)
+        paths = [path for path in self._pulls if remark.pull in ("", path)]
+        if not paths:
+            raise UserMistake(_NO_PULL)
+        pulls = [find_item_by_path(self._viewer, path) for path in paths]
+        thread = pulls[0] if remark.pull else self._unsent.plan
+        for item in (thread, *pulls):
+            if not (await self._viewer.role(item.repo)).is_at_least(Permission.TRIAGE):
+                raise UserMistake(_NO_RIGHT)
+        issue = await self._find_joined_issue(remark, pulls[0], self._pulls[paths[0]])
+        line = replace(remark.line, in_commit_diff=False) if remark.line else None
+        additions = {}
+        for pull, path in zip(pulls, paths, strict=True):
+            waiting = self._get_batch(pull).waiting
+            routed = Remark(path, issue, line, remark.text)
+            if routed not in waiting:
+                _check_room([*waiting, routed])
+                additions[pull] = routed
+        for pull, routed in additions.items():
+            is_posted = pull == pulls[0] and not remark.is_on_github
+            batch = self._get_batch(pull)
+            batch.waiting.append(routed)
+            batch.remarks[remark] = self._build_sent_remark(
+                routed, pull, thread if is_posted else None
+            )
+
+    async def _find_joined_issue(self, remark: Remark, pull: IssueId, review: PullReview) -> str:
+        """Return the issue of a joint run whose repair gets ``remark``, or an empty string for the whole ``pull``."""
+        path = remark.issue
+        if remark.line:
+            if remark.line.in_commit_diff and _is_removed(remark.line.commit, self._parts.state):
+                raise UserMistake(_NO_ISSUE)
+            author = await find_issue_of_line(remark.line, pull, review, self._parts)
+            path = _format_path(author) if author else ""
+        if not path:
+            return ""
+        if path not in (_format_path(issue.item) for issue in review.issues):
+            raise UserMistake(_NO_ISSUE)
+        issue = find_item_by_path(self._viewer, path)
+        state = self._parts.state
+        if issue in DROPS.of(state) or not self._viewer.audience.is_open(issue):
+            raise UserMistake(_NO_ISSUE)
+        return path if find_joined_pull(issue, state) == pull else ""
+
+    def _get_batch(self, pull: IssueId) -> _Batch:
+        if pull not in self._batches:
+            rows = list_sent_remarks(pull, self._viewer, self._parts.state)
+            self._batches[pull] = _Batch([row.remark for row in rows])
+        return self._batches[pull]
+
+    def _build_sent_remark(
+        self, remark: Remark, pull: IssueId, thread: IssueId | None
+    ) -> SentRemark:
+        def store_text(words: str) -> Span:
+            text = self._parts.calls.build_text(words, pull)
+            self._get_batch(pull).texts.append(text)
+            return Span(text.id, 0, len(words))
+
+        place = None
+        if line := remark.line:
+            place = LinePlace(
+                commit=line.commit,
+                path=store_text(line.path),
+                line=line.number,
+                on_base=line.on_base,
+                code=store_text(line.code),
+            )
+        issue = find_item_by_path(self._viewer, remark.issue) if remark.issue else None
+        return SentRemark(store_text(remark.text), place, issue, thread)
+
+    async def _submit_batch(self, pull: IssueId, batch: _Batch) -> None:
+        assert self._viewer.user is not None
+        if not batch.remarks:
+            return
+        inbound = RemarksSubmitted(pull, self._viewer.user, tuple(batch.remarks.values()))
+        answers = await submit_for_decision(self._parts, inbound, *batch.texts)
+        raise_if_refused(answers, pull, self._viewer)
+        for answer in answers:
+            self._notice = _NOTICES.get(type(answer), self._notice)
+
+
+def _is_removed(commit: str, state: State) -> bool:
+    return any(commit in removed.commits for removed in REMOVED_WORK.of(state).values())
+
+
+def _check_room(remarks: list[Remark]) -> None:
+    """Raise UserMistake if the remarks on an issue and those on its whole pull request are too much for one repair."""
+    chars_by_issue = defaultdict[str, int](int)
+    for remark in remarks:
+        place = remark.line.path + remark.line.code if remark.line else ""
+        chars_by_issue[remark.issue] += _ENTRY_CHARS + len(place) + len(remark.text)
+    shared_chars = chars_by_issue.pop("", 0)
+    if shared_chars + max(chars_by_issue.values(), default=0) > MAX_CHARS_PER_REPAIR:
+        raise UserMistake(_TOO_MUCH)
+
+
+def _explain_error(error: UserMistake | Outage) -> str:
+    # The text of an outage may name what the viewer may not see.
+    return _NO_ANSWER if isinstance(error, Outage) else str(error)
+
+
+def _format_path(item: NamedItem) -> str:
+    return f"{item.repository}/{item.number}"

@@ -1,0 +1,111 @@
+"""Collects the remarks and comments for a page of a review, and the warnings for the page of a merge."""
+
+import asyncio
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from bot.dashboard.page import BotParts, Request, Viewer
+from bot.dashboard.review.proofs import may_read_code
+from bot.dashboard.review.remarks.comments import CommentFetcher
+from bot.dashboard.review.remarks.rows import Remarking, RemarkRow
+from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
+from bot.dashboard.submitting import format_item_path
+from bot.errors import Outage
+from bot.features.claims.repairs.commands import REMARK_KEY_PREFIX
+from bot.features.claims.repairs.remarks import takes_remarks
+from bot.record.text import read_span
+from bot.state.feature_tables.claims import list_issues_closed_by
+from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.model import State
+from bot.system.tasks import wait_for
+from bot.vocabulary import IssueId, Permission
+
+MAX_AWAITED_PULLS = 8
+COMMENTS_TIMEOUT_SECONDS = 5.0
+SHORT_COMMENTS_TIMEOUT_SECONDS = 0.2
+"""A page with more than ``MAX_AWAITED_PULLS`` waits only this long. The fetches go on for its next load."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnsentCount:
+    review: str
+    count: int
+
+
+async def describe_remarks(
+    viewer: Viewer, request: Request, plan: IssueId, pulls: Sequence[IssueId]
+) -> Remarking:
+    """Return the data of ``remarks.html`` for a page that shows ``pulls`` in the review of ``plan``."""
+    state = viewer.audience.state
+    remarking = describe_unsent(UnsentRemarks(request.parts, viewer, plan))
+    remarking.picked_file = request.query.get("pick", "")
+    if state.app and state.app.is_accountless_scan:  # Its pages ask GitHub nothing.
+        return remarking
+    readable = [pull for pull in pulls if await may_read_code(pull.repo, viewer)]
+    fetcher = request.parts.get_shared(CommentFetcher)
+    is_small = len(readable) <= MAX_AWAITED_PULLS
+    timeout = COMMENTS_TIMEOUT_SECONDS if is_small else SHORT_COMMENTS_TIMEOUT_SECONDS
+    with suppress(TimeoutError, Outage):
+        await wait_for(asyncio.gather(*map(fetcher.refresh_comments, readable)), timeout)
+    for pull in readable:
+        path = format_item_path(viewer, pull)
+        may_ask = takes_remarks(pull, state) and await viewer.has_permission(
+            Permission.TRIAGE, pull.repo
+        )
+        if may_ask:
+            remarking.open_pulls.append(path)
+            remarking.rows += list_sent_remarks(pull, viewer, state)
+        comments = fetcher.get_comments(pull)
+        if not comments.is_complete:
+            remarking.unread_pulls.append(path)
+        taken = {(row.remark.pull, row.remark.line, row.remark.text) for row in remarking.rows}
+        for row in comments.rows:
+            is_taken = (path, row.remark.line, row.remark.text) in taken
+            remarking.rows.append(
+                replace(row, may_pass_on=row.may_pass_on and may_ask and not is_taken)
+            )
+    return remarking
+
+
+def describe_unsent(unsent: UnsentRemarks) -> Remarking:
+    rows = [
+        RemarkRow(kind="unsent", remark=remark, refusal=refusal)
+        for remark, refusal in unsent.load().items()
+    ]
+    return Remarking(review=format_item_path(unsent.viewer, unsent.plan), rows=rows)
+
+
+def list_sent_remarks(pull: IssueId, viewer: Viewer, state: State) -> Iterator[RemarkRow]:
+    """Yield the remarks on ``pull`` that no repair has answered yet."""
+    words = viewer.audience.words
+    for request in list_open_repair_requests(pull, state):
+        wish = request.wish
+        if wish is None or not request.key.startswith(REMARK_KEY_PREFIX):
+            continue
+        line = None
+        if place := wish.place:
+            line = Line(
+                commit=place.commit,
+                path=read_span(place.path, words),
+                number=place.line,
+                on_base=place.on_base,
+                code=read_span(place.code, words),
+            )
+        issue = format_item_path(viewer, request.issue) if request.issue else ""
+        remark = Remark(format_item_path(viewer, pull), issue, line, read_span(wish.words, words))
+        yield RemarkRow(kind="sent", remark=remark, by=wish.by.login)
+
+
+def count_unsent_remarks(
+    viewer: Viewer, parts: BotParts, items: Iterable[IssueId]
+) -> list[UnsentCount]:
+    """Count the viewer's unsent remarks in the reviews of ``items``, of their issues, and of the plans above."""
+    state = viewer.audience.state
+    own = {related for item in items for related in (item, *list_issues_closed_by(item, state))}
+    reviews = own.union(*map(viewer.audience.work.find_ancestors, own))
+    return [
+        UnsentCount(format_item_path(viewer, review), len(remarks))
+        for review in sorted(reviews)
+        if review in state.items and (remarks := UnsentRemarks(parts, viewer, review).load())
+    ]

@@ -1,0 +1,134 @@
+"""Keeps the remarks that a viewer has typed and not sent.
+
+The name of each box holds the remark that the page showed in it. So a form changes only what was edited on
+its own page: it undoes nothing that another tab did, and posting it twice does no harm.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Annotated
+
+import msgspec
+
+from bot.dashboard.page import BotParts, Request, Viewer
+from bot.dashboard.review.store import NoteKind, NoteStore
+from bot.dashboard.submitting import PageOutdated, find_item_by_path
+from bot.dashboard.translation import message
+from bot.errors import UserMistake
+from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine
+from bot.vocabulary import IssueId
+
+MAX_UNSENT_REMARKS = 200
+BOX_PREFIX = "remark:"
+_PICKED_LINE_BOX = "line_remark"
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A line of a diff, as a page showed it."""
+
+    commit: Annotated[str, msgspec.Meta(pattern=r"\A[0-9a-f]{40,64}\Z")]
+    path: Annotated[str, msgspec.Meta(min_length=1, max_length=4_096)]
+    number: Annotated[int, msgspec.Meta(ge=1, lt=2**31)]
+    on_base: bool
+    code: Annotated[str, msgspec.Meta(max_length=MAX_CODE_LENGTH)]
+    in_commit_diff: bool = False
+    """Whether the diff was that of ``commit`` alone."""
+
+    def to_patch_line(self) -> PatchLine:
+        return PatchLine("-" if self.on_base else "+", self.number, self.code)
+
+
+@dataclass(frozen=True, slots=True)
+class Remark:
+    """A remark on a line, an issue or a pull request. Without ``pull``, it is on the whole plan."""
+
+    pull: str = ""
+    """The pull request, as ``OWNER/REPO/NUMBER``."""
+    issue: str = ""
+    line: Line | None = None
+    text: str = ""
+    is_on_github: bool = False
+    """Whether it passes on a comment unchanged, and so is not posted again."""
+
+
+@dataclass(frozen=True)
+class _Note:
+    remarks: tuple[tuple[Remark, str], ...] = ()
+
+
+_NOTE_KIND = NoteKind("remarks", _Note)
+
+
+@dataclass(frozen=True)
+class UnsentRemarks:
+    """The unsent remarks of one viewer in the review of ``plan``. The methods raise Outage."""
+
+    parts: BotParts
+    viewer: Viewer
+    plan: IssueId
+
+    def load(self) -> dict[Remark, str]:
+        """Return the remarks, oldest first, each with the reason why it was refused, if it was."""
+        return dict(
+            self.parts.get_shared(NoteStore).load(_NOTE_KIND, self.viewer, self.plan).remarks
+        )
+
+    def save(self, remarks: Mapping[Remark, str]) -> None:
+        note = _Note(tuple(remarks.items()))
+        self.parts.get_shared(NoteStore).save(_NOTE_KIND, self.viewer, self.plan, note)
+
+    def change(self, edits: Iterable[tuple[Remark, Remark]]) -> None:
+        """Replace the first of each pair with the second, which is added if the first is gone. Raises UserMistake."""
+        stored = self.load()
+        remarks = [*stored]
+        for before, after in edits:
+            if before in remarks:
+                remarks[remarks.index(before)] = after
+            else:
+                remarks.append(after)
+        kept = {remark: stored.get(remark, "") for remark in remarks if remark.text}
+        if len(kept) > MAX_UNSENT_REMARKS:
+            raise UserMistake(message("You have 200 unsent remarks. Send or remove some first."))
+        self.save(kept)
+
+
+def save_typed_remarks(viewer: Viewer, request: Request) -> UnsentRemarks:
+    """Store what was typed into the form of a review. Each of its buttons does this first."""
+    plan = find_item_by_path(viewer, request.form.get("review", ""))
+    unsent = UnsentRemarks(request.parts, viewer, plan)
+    unsent.change(_list_edits(request.form))
+    return unsent
+
+
+def _list_edits(form: Mapping[str, str]) -> Iterator[tuple[Remark, Remark]]:
+    for name, typed in _list_boxes(form):
+        shown = _parse_box_name(name)
+        text = "" if name == form.get("remove") else _normalize_text(typed)
+        if text != shown.text:
+            yield shown, replace(shown, text=text, is_on_github=False)
+
+
+def _list_boxes(form: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    yield from (box for box in form.items() if box[0].startswith(BOX_PREFIX))
+    if form.get(_PICKED_LINE_BOX):
+        yield form.get("line", ""), form[_PICKED_LINE_BOX]
+
+
+def _parse_box_name(name: str) -> Remark:
+    try:
+        shown = msgspec.json.decode(name.removeprefix(BOX_PREFIX), type=Remark)
+    except (msgspec.MsgspecError, RecursionError):
+        raise PageOutdated from None
+    if not shown.pull and (shown.line or shown.issue):
+        raise PageOutdated
+    return replace(shown, text=_normalize_text(shown.text))
+
+
+def _normalize_text(text: str) -> str:
+    return text.replace("\r\n", "\n").replace("\r", "\n").strip()
+
+
+def join_typed_remarks(form: Mapping[str, str]) -> str:
+    """Return the texts in the boxes of ``form``, for an error page to give back."""
+    return "\n\n".join(dict.fromkeys(typed for _, typed in _list_boxes(form) if typed))

@@ -1,0 +1,261 @@
+"""Remarks and Drop on the review, without JavaScript. anna may write, tom may triage, and rita only reads."""
+
+import asyncio
+import re
+from dataclasses import replace
+from html import unescape
+
+import pytest
+
+from bot.features.claims.tools.arguments import Context
+from bot.features.runs.arguments import MAX_CONTEXT_CHARS
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
+from bot.record.comment import split_comment_id
+from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.repairs import REPAIRS
+from tests.dashboard.night_harness import Work, play_night
+from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.claims.repairs.harness import PolledShift
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA
+from tests.features.runs.joint_harness import API, WEB, get_short_item_name
+from tests.replica.harness import build_seeded_store, parse_issue_name
+from tests.replica.virtual import SimulationSettings
+
+SEND = "/actions/remarks"
+SAVE = "/actions/save-remarks"
+PLAN = "all pull requests"
+WORKS = [
+    Work("Weigh", API, {"a.py": "grams = 1\nold = 2\n"}),
+    Work("Sum", API, {"a.py": "total = 0\ngrams = 1\n"}),
+    Work("Draw", WEB, {"b.py": "chart = 3\n"}),
+]
+
+
+class Tab:
+    """A page with the review's form, as a browser submits it."""
+
+    def __init__(self, harness, login="anna", path=None):
+        self.visitor = Visitor(harness, login)
+        self.load(path or harness.path)
+
+    def load(self, path):
+        self.html = self.visitor.html(path)
+        self.form = parse_form_fields(self.html, SEND) if SEND in self.html else {}
+        boxes = re.findall(
+            r'<textarea name="(.*?)".*?aria-label="(.*?)".*?>(.*?)<', self.html, re.DOTALL
+        )
+        self.labels = {unescape(name): label for name, label, _ in boxes}
+        self.form |= {
+            unescape(name): unescape(text).replace("\n", "\r\n") for name, _, text in boxes
+        }
+
+    def type(self, label, text):
+        self.form[next(name for name, shown in self.labels.items() if label in shown)] = text
+
+    def list_values(self, name):
+        return [*map(unescape, re.findall(f'name="{name}" value="(.*?)"', self.html))]
+
+    def press(self, route=SAVE, **button):
+        self.load(self.visitor.post(route, **self.form, **button).headers["location"])
+
+    def remark_on_line(self, file_index, line, text):
+        self.press(pick=self.list_values("pick")[file_index])
+        value = re.search(f'<option value="([^"]*)"[ a-z]*>{re.escape(line)}<', self.html)[1]
+        self.form |= {"line": unescape(value), "line_remark": text}
+        self.press()
+
+    def list_unsent(self):
+        rows = self.visitor.json(self.form["page"])["remarking"]["rows"]
+        return {row["remark"]["text"]: row["refusal"] for row in rows if row["kind"] == "unsent"}
+
+
+@pytest.fixture
+def night():
+    return play_night(WORKS)
+
+
+def do_repairs(night):
+    repairs = []
+    while job := night.next().job:
+        issue = get_short_item_name(job)
+        rows = night.call("terminal", Context(issue, MAX_CONTEXT_CHARS))["reviews"]
+        repairs.append((night.works[issue].title, {row["text"]: row for row in rows}))
+        night.join(job)
+        night.settle()
+    return repairs
+
+
+def list_posted(harness, words="asked on the dashboard"):
+    harness.settle()
+    return [comment for comment in harness.world.store.comments.values() if words in comment.body]
+
+
+def count_requests(harness):
+    return sum(len(repair.requests) for repair in REPAIRS.of(harness.state).values())
+
+
+def test_remarks_sent_by_a_double_click_make_one_repair_for_each_issue_and_one_comment_each(night):
+    tab = Tab(night)
+    tab.type(night.issues[0], "Explain\r\nwhy")
+    tab.remark_on_line(2, "2 + grams = 1", "Kilograms")  # In the whole diff.
+    tab.remark_on_line(1, "2 - old = 2", "Keep")
+    assert "Send 3 remarks" in tab.html
+    assert re.search(r'class="line-remarks">((?!</tr>).)*Kilograms', tab.html, re.DOTALL)
+    tab.type(PLAN, "Types")
+
+    async def click_twice():
+        data = tab.form | {"csrf": tab.visitor.csrf}
+        await asyncio.gather(*(tab.visitor.client.post(SEND, data=data) for _ in range(2)))
+
+    night.run(click_twice())
+
+    assert tab.list_unsent() == {}
+    assert len(list_posted(night)) == 4
+    assert list_posted(night, "> Kilograms")[0].anchor.hunk.endswith("+grams = 1")
+    assert list_posted(night, "> Keep")[0].anchor is None  # GitHub's diff never had that line.
+    assert list_posted(night, "> Types")[0].on == night.id(night.plan)
+    repairs = do_repairs(night)
+    assert sorted((title, sorted(rows)) for title, rows in repairs) == [
+        ("Draw", ["Types"]),
+        ("Sum", ["Keep"]),
+        ("Weigh", ["Explain\nwhy", "Kilograms", "Types"]),
+    ]
+    row = dict(repairs)["Sum"]["Keep"]
+    assert (row["path"], row["line"], row["on_base"], row["hunk"]) == ("a.py", 2, True, "old = 2")
+    assert row["commit"] in night.world.store.commits
+
+
+@pytest.mark.long
+def test_two_tabs_keep_each_others_edits_and_the_merge_page_warns_of_them(night):
+    first = Tab(night)
+    first.type(night.issues[0], "One")
+    first.press()
+    second = Tab(night)
+    first.type("Remark on", "One, edited")
+    first.press()
+    second.type(PLAN, "Two")
+    second.press("/actions/viewed", viewed=second.list_values("viewed")[0])
+    assert [*first.list_unsent()] == ["One, edited", "Two"]
+    assert Tab(night, "tom").list_unsent() == {}
+    for address in first.list_values("go"):
+        if address.startswith("/merge/"):
+            assert "You have 2 unsent remarks" in first.visitor.html(address)
+
+    first.press(remove=first.list_values("remove")[0])
+    assert [*first.list_unsent()] == ["Two"]
+    first.type("Remark on", "")
+    first.press()
+    assert first.list_unsent() == {}
+
+
+@pytest.mark.long
+def test_remark_sent_during_a_repair_gets_the_next_one(night):
+    tab = Tab(night)
+    tab.type(night.issues[2], "Bars")
+    tab.press(SEND)
+    job = night.job()
+    tab.type(night.issues[2], "Blue")
+    tab.press(SEND)
+    night.join(job)
+    night.settle()
+    assert [(title, [*rows]) for title, rows in do_repairs(night)] == [("Draw", ["Blue"])]
+
+
+@pytest.mark.long
+def test_refused_remarks_stay_with_their_reason_and_all_others_reach_the_agent(night):
+    tab = Tab(night)
+    for number in range(55):
+        tab.type(night.issues[0], f"Point {number:02}")
+        tab.visitor.post(SAVE, **tab.form)
+    tab.type(night.issues[1], "x" * 4_001)
+    tab.type(night.issues[2], "Late")
+    night.does(acts.CloseIssue, "anna", night.pulls[WEB])
+    tab.press(SEND)
+    night.type("repair", f"gerivdb/{night.issues[0]}", "One more")
+
+    unsent = tab.list_unsent()
+    assert "4,000" in unsent.pop("x" * 4_001)
+    assert "closed" in unsent.pop("Late")
+    assert unsent["Point 54"] in tab.html
+    rows = night.call("terminal", Context(night.issues[0], MAX_CONTEXT_CHARS))["reviews"]
+    assert len(rows) + len(unsent) == 56
+
+
+def test_only_the_own_origin_with_rights_sends_or_drops(night):
+    tab = Tab(night)
+    tab.type(PLAN, "Mine")
+    remarks = dict(tab.form)
+    tab.press(go=next(go for go in tab.list_values("go") if go.startswith("/drop/")))
+    assert "will take its work out" in tab.html
+    drop = parse_form_fields(tab.html, "/actions/drop")
+    anna = tab.visitor
+    for route, form in ((SEND, remarks), (SAVE, remarks), ("/actions/drop", drop)):
+        assert anna.post(route, **form, csrf="guess").status_code == 403
+        foreign = {"data": form | {"csrf": anna.csrf}, "headers": {"sec-fetch-site": "same-site"}}
+        assert anna.send("POST", route, **foreign).status_code == 403
+    assert anna.post(SAVE, **remarks, go="//other.test/").headers["location"] == "/"
+    assert anna.post(SAVE, **remarks, **{"remark:{": "Typed"}).status_code == 400
+    rita = Tab(night, "rita")
+    rita.visitor.post(SEND, **remarks)
+    assert "You need triage rights" in rita.list_unsent()["Mine"]
+    assert Visitor(night, "tom").post("/actions/drop", **drop).status_code == 403
+    assert anna.post("/actions/drop", **drop | {"version": "older"}).status_code == 400
+    assert (count_requests(night), len(DROPS.of(night.state))) == (0, 0)
+
+    for _ in range(2):
+        assert anna.post("/actions/drop", **drop).headers["location"] == night.path
+        night.settle()
+    assert [*DROPS.of(night.state)] == [night.id(night.issues[0])]
+
+
+def test_comments_from_github_are_shown_and_only_those_with_rights_are_passed_on(night):
+    pull = parse_issue_name(night.pulls[API])
+    for login, words, line in (("anna", "Never negative", 2), ("rita", "<i>Mine</i>", 1)):
+        act = acts.Review(login, pull.repo, pull.number, words, True, path="a.py", line=line)
+        stranger = night.act(act)
+    night.act(acts.Push("anna", pull.repo, pull.number, {"a.py": "\n\ngrams = 1\n"}))
+    night.settle()
+    tab = Tab(night, "tom")
+    assert re.search(
+        r'grams[^\n]*\n<tr class="line-remarks">((?!</tr>).)*Never negative', tab.html, re.DOTALL
+    )
+    assert ">outdated<" in tab.html
+    assert "&lt;i&gt;Mine" in tab.html
+    (offered,) = set(tab.list_values("pass_on"))
+    forged = f"{offered.split()[0]} {split_comment_id(stranger.id)[1]}"
+    assert tab.visitor.post(SAVE, **tab.form, pass_on=forged).status_code == 403
+
+    tab.press(pass_on=offered)
+    tab.press(SEND)
+    assert (list_posted(night), tab.list_values("pass_on")) == ([], [])
+    assert get_short_item_name(night.job()) == night.issues[0]
+
+
+def test_remark_posted_with_the_users_token_stays_text_and_is_not_read_back_as_theirs():
+    store = build_seeded_store()
+    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+    shift = PolledShift(
+        course=SimulationSettings(
+            limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
+        ),
+        store=replace(store, user_tokens=store.user_tokens.update(tokens)),
+    )
+    name = '!<img src="x">\n/ecos merge\n.py'
+    shift.act(acts.WriteFile("anna", WAZAA, name, "gone\nkept\n"))
+    shift.deliver()
+    shift.do(acts.Push("anna", WAZAA, NUMBER, {name: "kept\n"}))
+    tab = Tab(shift, path=f"/review/gerivdb/WAZAA/{NUMBER}")
+    tab.remark_on_line(0, "1 - gone", "/ecos repair\n\n/ecos merge\n</textarea><img> @tom")
+    tab.remark_on_line(0, "1   kept", "Why?")
+    assert "<img" not in tab.html
+    tab.press(SEND)
+    shift.wait(300_000)
+
+    posted = list_posted(shift)
+    assert sorted(comment.anchor.side for comment in posted) == ["LEFT", "RIGHT"]
+    assert not any(re.search(r"\n/ecos|[^\\]<img|@tom", comment.body) for comment in posted)
+    assert count_requests(shift) == len(shift.call("ada", Context(ISSUE))["reviews"]) == 2
+    tab.press()
+    assert "Open comments" not in tab.html
+    assert shift.warnings == []
