@@ -18,6 +18,7 @@ from bot.dashboard.page import (
     Viewer,
     format_iso_time,
 )
+from bot.dashboard.plan_closing import handle_plan_closing
 from bot.dashboard.proposals import forms as draft_forms
 from bot.dashboard.review.dropping import handle_drop
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
@@ -309,6 +310,7 @@ FORM_HANDLERS: dict[
     str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]
 ] = {
     "/actions/track": _handle_track,
+    "/actions/close-plan": handle_plan_closing,
     "/actions/split": _handle_split,
     "/actions/split-file": _handle_split_file,
     TYPED_PLAN_ROUTE: handle_typed_plan,
@@ -337,6 +339,7 @@ CONFIRMATIONS = {
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
+    "/actions/close-plan": message("The plan is closed on GitHub."),
     "/actions/reject": message("The draft is rejected."),
     "/actions/save-draft": draft_forms.SAVED_MESSAGE,
     "/actions/release": message("The issue no longer waits for you."),

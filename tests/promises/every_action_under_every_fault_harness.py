@@ -21,6 +21,7 @@ from bot.features.drafts.proposal_closing import CloseProposal
 from bot.features.drafts.proposal_editing import EditProposal, ProposalEditPlan
 from bot.features.drafts.section import SectionWritePlan
 from bot.features.folding.write import MinimizeComment
+from bot.features.merging.plan_closing import CloseMergedPlan
 from bot.features.native.facts import MirrorLink
 from bot.features.plan_files.rules import FilePlan
 from bot.features.plan_lines.facts import EditLines
@@ -556,6 +557,13 @@ CASES = {
         (CloseUnchanged, None),
         "PATCH",
         lambda s: planned(s, CloseUnchanged(s.item, TextId("why")), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "a merged plan": Case(
+        (CloseMergedPlan, None),
+        "PATCH",
+        lambda s: planned(s, CloseMergedPlan(s.item), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),

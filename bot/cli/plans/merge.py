@@ -4,7 +4,7 @@ import asyncio
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from functools import partial
 
 import click
@@ -21,6 +21,7 @@ from bot.cli.output.formatting import (
     strip_punctuation,
     wants_json,
 )
+from bot.cli.plans.merge_summary import describe_summary, offer_to_close_plan
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
@@ -29,7 +30,6 @@ from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
     ListMerge,
     MergeList,
-    MergeListRow,
     NamedRelease,
     RequestMerge,
     ShownPull,
@@ -122,9 +122,12 @@ def merge_command(
     )
     for line in _describe_merge_list(merge_list, despite_checks=despite_checks):
         print_safe_text(line, err=wants_json())
+    may_ask_to_close = has_terminal() and not (yes or wants_json())
     if merge_list.is_merged:
         message = f"Nothing to do: everything of {merge_list.item} is merged already."
-        return _show_outcome(merge_list, (), message)
+        exit_code = _show_outcome(merge_list, replace(merge_list, request=()), message)
+        offer_to_close_plan(environment, merge_list, may_ask=may_ask_to_close)
+        return exit_code
     if not merge_list.pulls:
         raise UserMistake(f"no open pull request of {merge_list.item} can be merged")
     if not merge_list.is_on:
@@ -151,7 +154,9 @@ def merge_command(
     may_have_chores = any(row.pins or row.tester for row in merge_list.pulls)
     with closing(sleep_guard):
         final_state = _follow_merge(environment, item, sleep_guard, may_have_chores=may_have_chores)
-    return _report_merge_result(merge_list, final_state)
+    exit_code = _report_merge_result(merge_list, final_state)
+    offer_to_close_plan(environment, final_state, may_ask=may_ask_to_close)
+    return exit_code
 
 
 def _parse_release(word: str) -> NamedRelease:
@@ -272,11 +277,12 @@ def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
     message = f"Merged {len(merged)} of {format_count(len(final_state.request), 'pull request')}."
     if len(merged) < len(final_state.request):
         message += " To go on, run this command again."
-    return _show_outcome(merge_list, final_state.request, message)
+    return _show_outcome(merge_list, final_state, message)
 
 
-def _show_outcome(merge_list: MergeList, requested: tuple[MergeListRow, ...], message: str) -> int:
-    """Print the result of the command, and return exit code 0 if all ``requested`` pull requests are merged, else 1."""
+def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -> int:
+    """Print the result of the command, and return exit code 0 if all requested pull requests are merged, else 1."""
+    requested = final_state.request
     is_complete = all(row.stage == MergeStage.MERGED for row in requested)
     result = {
         "ok": is_complete,
@@ -285,6 +291,7 @@ def _show_outcome(merge_list: MergeList, requested: tuple[MergeListRow, ...], me
         "left_out": [asdict(row) for row in merge_list.left_out],
         "warnings": [asdict(row) for row in merge_list.warnings],
         "message": message,
+        "summary": asdict(final_state.summary) if final_state.summary else None,
     }
-    show_result(result, [message])
+    show_result(result, [message, *describe_summary(final_state)])
     return 0 if is_complete else 1

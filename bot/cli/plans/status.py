@@ -27,10 +27,13 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown
 from bot.cli.output.times import localize_times
+from bot.cli.plans.stage import find_stage, format_headline
 from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
+from bot.features.awareness.stage.description import StageDescription
+from bot.features.awareness.stage.usage import sum_plan_usage
 from bot.features.merging.harms import describe_harmful_landings
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
@@ -87,13 +90,14 @@ def status_command(
         staleness = find_staleness(report, ledger.state)
         if item is not None:
             turns = list_turn_rows(ledger, report, ledger.resolve_item(item))
+            stage = find_stage(ledger, report, ledger.resolve_item(item))
             if wants_json():
                 show_result(
                     _build_item_json(ledger, ledger.resolve_item(item))
-                    | {"stale": staleness, "turns": turns}
+                    | {"stale": staleness, "turns": turns, "stage": to_json_value(stage)}
                 )
             else:
-                _show_item(ledger, ledger.resolve_item(item), everything)
+                _show_item(ledger, ledger.resolve_item(item), stage, everything)
                 print_turns(turns)
                 warn_if_stale(staleness)
             return
@@ -275,7 +279,9 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> Any:
     )
 
 
-def _show_item(ledger: LedgerView, item: IssueId, show_all: bool) -> None:
+def _show_item(
+    ledger: LedgerView, item: IssueId, stage: StageDescription | None, show_all: bool
+) -> None:
     """Print the roll-up of ``item`` if it is a plan, and then its status and links.
 
     Without ``show_all``, a plan gets only its roll-up. The proofs of the links are left to ``ecos why``.
@@ -287,7 +293,9 @@ def _show_item(ledger: LedgerView, item: IssueId, show_all: bool) -> None:
         or bool(compute_progress(item, audience.work).pieces)
     )
     if is_plan:
-        show_roll_up(_build_plan_report(ledger).build_roll_up(item), whole=show_all)
+        headline = format_headline(stage, sum_plan_usage(item, audience.work)) if stage else ""
+        roll_up = _build_plan_report(ledger).build_roll_up(item)
+        show_roll_up(roll_up, whole=show_all, headline=headline)
         for harm in describe_harmful_landings(item, audience, audience.language):
             print_safe_text(f"\n{harm}")
         if not show_all:

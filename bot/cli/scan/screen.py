@@ -141,20 +141,20 @@ def _summarize_idle_plans(plans: list[Data]) -> str:
     return f"{', '.join(groups)}: see `{get_program_name()} status --all`" if groups else ""
 
 
-def show_roll_up(plan: Data, *, whole: bool = True) -> None:
+def show_roll_up(plan: Data, *, whole: bool = True, headline: str = "") -> None:
     """Print a plan with its progress and its work.
 
     Without ``whole``, a terminal shows only as much of the open work as fits on it, or of the finished work if
-    none is open.
+    none is open. A ``headline`` takes the place of the bar on a terminal. A pipe gets both, for scripts.
     """
     if not is_stdout_terminal():
-        _print_lines(partial(_render_roll_up, plan))
+        _print_lines(partial(_render_roll_up, plan, headline))
         return
     output = create_console()
     work = plan["work"]
     title = Text.assemble(_build_item_link(plan), "  ", (_sanitize_line(plan["title"]), "bold"))
     output.print(title, no_wrap=not whole, overflow="ellipsis")
-    output.print(_render_progress(plan))
+    output.print(Text(headline, "bold") if headline else _render_progress(plan))
     if own_status := _describe_own_status(plan):
         output.print(Text(own_status))
     output.print()
@@ -232,8 +232,8 @@ def _print_lines(render_lines: Callable[[int | None], Iterator[Text]]) -> None:
         output.print(line, soft_wrap=True)
 
 
-def _render_roll_up(plan: Data, width: int | None) -> Iterator[Text]:
-    yield from _render_plan(plan, width)
+def _render_roll_up(plan: Data, headline: str, width: int | None) -> Iterator[Text]:
+    yield from _render_plan(plan, width, headline)
     if own_status := _describe_own_status(plan):
         yield Text(f"    {own_status}")
     for key, label in (
@@ -330,8 +330,10 @@ def _select_files(files: list[Data]) -> list[Data]:
     return [files[index] for index in sorted(indexes)]
 
 
-def _render_plan(plan: Data, width: int | None) -> Iterator[Text]:
+def _render_plan(plan: Data, width: int | None, headline: str = "") -> Iterator[Text]:
     yield _render_title_line(plan, width)
+    if headline:
+        yield Text(f"    {headline}")
     yield Text.assemble("    ", _render_progress(plan), "  ", (plan["url"], "dim"))
 
 

@@ -19,6 +19,7 @@ from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, View
 from bot.dashboard.paging import parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
 from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
+from bot.dashboard.plan_stage import StageCard, build_stage_card
 from bot.dashboard.plan_views.board import build_board
 from bot.dashboard.plan_views.burn_up import build_burn_up_chart
 from bot.dashboard.plan_views.contents import PlanContents
@@ -26,6 +27,7 @@ from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
 from bot.dashboard.signals import build_draft_rows, build_signal_row
 from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
+from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import list_plan_signals
@@ -72,6 +74,9 @@ async def show_plan(viewer: Viewer, request: Request) -> PageData:
     if "has_work_to_run" in data:
         buttons = await offer_buttons(viewer, item, has_work_to_run=data["has_work_to_run"])
         data = data | {"buttons": buttons}
+    card = StageCard() if as_of else await build_stage_card(viewer, request.parts, item)
+    base_tests = list_base_test_notices(viewer, request.parts) if card.stage else []
+    data = data | to_plain(card) | {"base_tests": to_plain(base_tests)}
     start = (
         max(
             viewer.audience.state.items[item].created_at,

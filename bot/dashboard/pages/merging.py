@@ -6,10 +6,11 @@ from collections.abc import Mapping
 from dataclasses import asdict
 
 from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.plan_stage import build_stage_card
 from bot.dashboard.review.remarks.showing import count_unsent_remarks
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
-from bot.features.merging.arguments import RequestMerge, ShownPull
+from bot.features.merging.arguments import MergeStepState, RequestMerge, ShownPull
 from bot.features.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.merging.tools.service import (
@@ -18,6 +19,7 @@ from bot.features.merging.tools.service import (
     describe_merge,
     request_merge,
 )
+from bot.record.plain import to_plain
 from bot.vocabulary import IssueId, Permission
 
 POLICY_POLL_ATTEMPTS = 50
@@ -62,7 +64,16 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
         if reviewed is not None and row.head not in reviewed.split(",")
     ]
     unsent = count_unsent_remarks(viewer, request.parts, (item, *listing.pulls))
+    summary = described.summary
+    can_close = summary is not None and summary.can_close
+    has_running_step = any(
+        step.state is MergeStepState.RUNNING for row in described.request for step in row.steps
+    )
     return {
+        **to_plain(await build_stage_card(viewer, request.parts, item)),
+        "summary": to_plain(summary),
+        "may_close": can_close and await viewer.has_permission(Permission.TRIAGE, item.repo),
+        "is_live": described.is_running or (has_running_step and not described.pulls),
         "item": viewer.describe_item(item),
         "is_plan": item in audience.work.masters,
         "pulls": [asdict(row) for row in described.pulls],
@@ -128,7 +139,7 @@ async def _enable_merging(viewer: Viewer, request: Request) -> None:
         await asyncio.sleep(POLICY_POLL_SECONDS)
 
 
-# It is live only during a merge: the commits must not change while somebody reads them.
+# It is live only during a merge and the checks after it: the commits must not change while somebody reads them.
 PAGES = (
     Page(
         "/merge/{owner}/{repo}/{number:int}",
@@ -136,6 +147,6 @@ PAGES = (
         "plan/merge.html",
         _show_merge,
         action=_handle_merge_form,
-        live_while=lambda data: data["is_running"],
+        live_while=lambda data: data["is_live"],
     ),
 )

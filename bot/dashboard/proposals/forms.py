@@ -23,6 +23,7 @@ from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
     PageOutdated,
     authorize_form_item,
+    format_item_path,
     raise_if_refused,
     record_together_choice,
     submit_for_decision,
@@ -166,7 +167,7 @@ async def _accept_tests(form: _Submission) -> str | FormPage:
 
 
 async def _approve_draft(form: _Submission) -> str:
-    """Save the edits, and approve exactly that version."""
+    """Save the edits, approve exactly that version, and return the path of the plan."""
     if form.typed.words_for_planner:
         raise UserMistake(
             message(
@@ -189,7 +190,8 @@ async def _approve_draft(form: _Submission) -> str:
                 [Problem(message("It is not approved, and nothing was filed.")), *mistakes]
             )
     raise_if_refused(answers, plan, form.viewer)
-    return "/"
+    section = "masters" if plan in form.viewer.audience.work.masters else "issues"
+    return f"/{section}/{format_item_path(form.viewer, plan)}"
 
 
 async def _reject_draft(form: _Submission) -> str:

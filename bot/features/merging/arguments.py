@@ -1,6 +1,7 @@
 """The arguments and results of the operations behind ``ecos merge``."""
 
 from dataclasses import dataclass, field
+from enum import StrEnum
 
 from bot.record.merge_tests import MergeTestOffer
 
@@ -27,6 +28,76 @@ class NamedRelease:
     version: str
 
 
+class MergeStepName(StrEnum):
+    """The steps of one pull request's merge, in their order."""
+
+    TESTS = "tests"
+    PIN = "pin"
+    CHECKS = "checks"
+    MERGE = "merge"
+    BRANCH = "branch"
+
+
+class MergeStepState(StrEnum):
+    """How far a step has got."""
+
+    PENDING = "pending"
+    RUNNING = "running"
+    PASSED = "passed"
+    SKIPPED = "skipped"
+    HELD = "held"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeStepRow:
+    """One step of a merge. ``label`` and ``words`` are its name and state in the reader's language."""
+
+    name: MergeStepName
+    state: MergeStepState
+    label: str
+    words: str
+
+
+@dataclass(frozen=True, slots=True)
+class MergedPull:
+    """A merged pull request, with the commit that it left on ``branch`` if ecos watched that."""
+
+    item: str
+    title: str
+    url: str
+    branch: str
+    commit: str
+
+
+@dataclass(frozen=True, slots=True)
+class OpenEntry:
+    """An open issue of a plan, or without ``item`` an unticked line."""
+
+    title: str
+    item: str = ""
+    url: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class MergeSummary:
+    """What is merged of a plan or pull request, by any request or by hand, and what is left."""
+
+    merged: tuple[MergedPull, ...]
+    unmerged_count: int
+    still_open: tuple[OpenEntry, ...]
+    can_close: bool
+    """Whether it is an open plan without an open pull request, whose merges have harmed no branch."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClosePlan:
+    """Asks to close the merged plan ``item``."""
+
+    item: str
+    shown_open_count: int = 0
+    """How many entries the person was shown as still open."""
+
+
 @dataclass(frozen=True, slots=True)
 class MergeListRow:
     """One pull request or issue in a ``MergeList``."""
@@ -50,6 +121,8 @@ class MergeListRow:
     """The sentence that says whether ecos tests the merge."""
     tester: str = ""
     """The profile that tests the merge if something has moved, if there is one."""
+    steps: tuple[MergeStepRow, ...] = ()
+    """How far its merge has got. It is empty before a request."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +157,8 @@ class MergeList:
     """Whether all the work is merged already."""
     listed_at: int = 0
     """The bot's time when it began this list, in milliseconds."""
+    summary: MergeSummary | None = None
+    """It is None while a merge runs, and before anything is merged."""
 
 
 @dataclass(frozen=True, slots=True)

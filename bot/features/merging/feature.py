@@ -1,6 +1,6 @@
 """Declares the feature that merges pull requests in order."""
 
-from bot.features.merging import commands, landing_facts, rules, write
+from bot.features.merging import commands, landing_facts, plan_closing, rules, write
 from bot.features.merging.facts import FOLDS
 from bot.features.merging.landing_worker import LandingWatcher
 from bot.features.merging.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
@@ -15,10 +15,14 @@ MERGING = Feature(
     folds=(*FOLDS, *landing_facts.FOLDS),
     tables=(MERGE_REQUESTS, LANDINGS),
     message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS),
-    write_kinds=(write.WRITE,),
+    log_descriptions=(
+        *LOG_DESCRIPTIONS,
+        *landing_facts.LOG_DESCRIPTIONS,
+        plan_closing.LOG_DESCRIPTION,
+    ),
+    write_kinds=(write.WRITE, plan_closing.WRITE),
     receipt_handlers=(write.RECEIPT,),
-    rules=(rules.decide_merging, landing_facts.decide_landing),
+    rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
     workers=(MergeWatcher, LandingWatcher),
 )

@@ -4,6 +4,7 @@ from functools import partial
 
 from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.features.merging.arguments import (
+    ClosePlan,
     JudgeChecks,
     JudgedChecks,
     ListMerge,
@@ -31,6 +32,14 @@ def _make_checks_handler(parts: HandlerParts) -> Handler[JudgeChecks, JudgedChec
     return judge_checks_for_terminal
 
 
+def _make_close_handler(parts: HandlerParts) -> Handler[ClosePlan, bool]:
+    from bot.api.calls import Calls
+    from bot.features.merging.tools.closing import close_plan_for_terminal
+
+    return partial(close_plan_for_terminal, parts[Calls])
+
+
+CLOSE_OPERATION = Operation("merge.close", ClosePlan, bool, _make_close_handler, slow=True)
 CHECKS_OPERATION = Operation(
     "merge.checks",
     JudgeChecks,

@@ -1,8 +1,11 @@
 """Reads what needs the user, and whose turn it is, from the bot of a harness."""
 
 from bot.features.awareness.needs import list_needs
+from bot.features.awareness.stage.description import describe_plan_stage
+from bot.features.awareness.stage.finder import StageFinder
 from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
+from bot.vocabulary import Language
 
 
 def view(harness):
@@ -17,3 +20,8 @@ def read_needs(harness):
 
 def find_turn(harness, item):
     return TurnFinder(view(harness).work, harness.collect_live_facts()).find_turn(harness.id(item))
+
+
+def read_stage(harness, language=Language.ENGLISH):
+    finder = StageFinder(view(harness), harness.collect_live_facts())
+    return describe_plan_stage(harness.id(harness.plan), finder, language)

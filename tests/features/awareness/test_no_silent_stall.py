@@ -3,6 +3,7 @@
 import pytest
 
 from tests.choice import mark_long_except
+from tests.features.awareness.needs_harness import read_stage
 from tests.features.awareness.night_harness import MISHAPS, Night
 from tests.features.claims.harness import MINUTE
 
@@ -25,6 +26,11 @@ def test_plan_finishes_if_the_person_does_only_what_the_brief_says(seed):
         if night.has_runner:
             night.connect_runner()
         was_expected = night.listing().can_go_on
+        stage = read_stage(night)
+        if stage and stage.condition in ("at-work", "waiting"):
+            assert was_expected, "the plan stands still, and does not say so"
+        if stage and stage.condition == "stands-still":
+            assert night.read_brief()
         if night.run_one_attempt():
             assert was_expected, "an agent started although ecos said that nothing can go on"
         elif night.listing().can_go_on and not night.is_held_by_limit_or_base():

@@ -43,3 +43,10 @@ def list_notes(desk):
     """Return what ``ecos merge`` says of each pull request of the plan's request."""
     rows = desk.ask(ListMerge(desk.plan, only_request=True)).request
     return {row.item.removeprefix("gerivdb/"): row.note for row in rows}
+
+
+def read_steps(desk, pull):
+    """Return the steps of ``pull`` in the plan's request, as in "tests passed, checks running"."""
+    rows = desk.ask(ListMerge(desk.plan, only_request=True)).request
+    (steps,) = (row.steps for row in rows if row.item.endswith(pull))
+    return ", ".join(f"{step.name} {step.state}" for step in steps)

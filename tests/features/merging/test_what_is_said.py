@@ -131,7 +131,7 @@ def test_page_reply_and_cli_report_when_everything_is_already_merged(monkeypatch
     assert not desk.ask(ListMerge(desk.plan)).is_merged
     desk.merge()
     assert desk.ask(ListMerge(FIRST)).is_merged
-    assert "merged already" in Visitor(desk, "anna").html(locate("merge", desk))
+    assert "Merged 3 of 3 pull requests" in Visitor(desk, "anna").html(locate("merge", desk))
     desk.say("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert "merged already" in desk.read_last_comment()

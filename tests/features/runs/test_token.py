@@ -75,7 +75,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
         agent = await replica.bot.messaging.tokens.add(ApiTokenGrant("coder", agent=True))
         assert "result" in await call(agent, "work.context", item=item)
         for caller, method in product(
-            (agent, token), ("merge.list", "merge.request", "questions.answer")
+            (agent, token), ("merge.list", "merge.request", "merge.close", "questions.answer")
         ):
             assert (
                 "needs the terminal" in (await call(caller, method, item=item))["error"]["message"]

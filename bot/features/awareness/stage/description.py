@@ -11,11 +11,8 @@ from bot.features.awareness.stage.position import (
 )
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.attempts import AGENT_RUNS, MICROS_PER_DOLLAR, Usage
-from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Language
-from bot.work.plan import find_contained_work
 
 TEXTS = MessageTemplates(__file__)
 
@@ -35,9 +32,6 @@ class StageDescription:
     details: tuple[str, ...]
     """What the headline leaves out, such as "1 dropped"."""
     counts: StageCounts
-    seconds: int
-    """The time that agents have worked and reviewed."""
-    dollars: float
     next_text: str
     """The words on the next button. They are empty if there is nothing to press."""
     next_path: str
@@ -55,7 +49,6 @@ def describe_plan_stage(
     condition = position.condition
     stage = STAGE_BY_CONDITION[condition]
     counts = position.counts
-    usage = sum_plan_usage(plan, finder.audience)
     next_path = _find_next_path(plan, position, finder.audience)
     return StageDescription(
         stage=stage,
@@ -65,19 +58,9 @@ def describe_plan_stage(
         headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts)),
         details=tuple(str(texts.details(stage=stage.value, counts=counts)).splitlines()),
         counts=counts,
-        seconds=usage.time // 1000,
-        dollars=usage.cost / MICROS_PER_DOLLAR,
         next_text=str(texts.next_button(condition=condition.value)) if next_path else "",
         next_path=next_path,
     )
-
-
-def sum_plan_usage(plan: IssueId, audience: Audience) -> Usage:
-    state = audience.state
-    runs = AGENT_RUNS.of(state)
-    review = PLAN_REVIEWS.of(state).get(plan)
-    totals = (runs[item].total for item in find_contained_work(plan, audience.work) if item in runs)
-    return sum(totals, review.total if review else Usage())
 
 
 def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
@@ -91,7 +74,7 @@ def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -
         case PlanCondition.AT_WORK | PlanCondition.WAITING:
             return "/runs"
         case PlanCondition.STANDS_STILL | PlanCondition.BRANCH_HARMED:
-            return f"/masters/{target}#drafts" if plan in audience.work.masters else "/"
+            return f"/masters/{target}#needs" if plan in audience.work.masters else "/"
         case PlanCondition.REVIEW:
             return f"/review/{target}"
         case _:

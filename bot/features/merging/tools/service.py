@@ -28,6 +28,8 @@ from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
+from bot.features.merging.progress.steps import list_merge_steps
+from bot.features.merging.progress.summary import summarize_merge
 from bot.features.merging.reading_ahead import read_ahead_for_listing
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
@@ -81,7 +83,7 @@ class ListOutdated(UserMistake):
 
 async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> MergeList:
     item = caller.resolve_item(arguments.item)
-    audience = _make_audience(caller)
+    audience = make_audience(caller)
     listing = MergeListing({}, ())
     if not arguments.only_request:
         listing = await fetch_listing_at_once(item, audience, caller.ports.github.send)
@@ -102,7 +104,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
 
 async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> JudgedChecks:
     """Judge the checks of pull requests for ``ecos plan``. Raises UserMistake."""
-    audience = _make_audience(caller)
+    audience = make_audience(caller)
     slots = asyncio.Semaphore(MAX_PULLS_JUDGED_AT_ONCE)
 
     async def try_fetch_summary(pull: IssueId) -> CheckSummary | None:
@@ -122,7 +124,7 @@ async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: Re
     Raises UserMistake.
     """
     item = caller.resolve_item(arguments.item)
-    audience = _make_audience(caller)
+    audience = make_audience(caller)
     if arguments.cancel:
         return await cancel_merge(calls, item, audience)
     waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
@@ -147,16 +149,12 @@ def describe_merge(
     """
     state = audience.state
     request = MERGE_REQUESTS.of(state).get(item)
-    requested = [
-        _make_row(
-            pinned,
-            audience,
-            pinned.stage.value,
-            _explain_stage(pinned, audience, language, command),
-        )
-        for pinned in (request.pulls if request else ())
-        if audience.can_see_item(pinned.pull)
-    ]
+    requested = _describe_request(request, audience, language, command) if request else ()
+    is_running = (
+        bool(request and request.waiting_pulls)
+        or is_merge_under_way(item, state)
+        or has_unread_landing(item, state)
+    )
     left_out = [
         _make_row(
             PinnedPull(row.pull, "", ""),
@@ -191,13 +189,26 @@ def describe_merge(
         is_laptop=bool(state.app and state.app.as_user),
         pulls=tuple(to_merge),
         left_out=tuple(left_out),
-        request=tuple(requested),
-        is_running=bool(request and request.waiting_pulls)
-        or is_merge_under_way(item, state)
-        or has_unread_landing(item, state),
+        request=requested,
+        is_running=is_running,
         warnings=tuple(warnings),
         is_merged=listing.is_merged,
         listed_at=audience.now or 0,
+        summary=None if is_running else summarize_merge(item, audience),
+    )
+
+
+def _describe_request(
+    request: MergeRequest, audience: Audience, language: Language, command: str
+) -> tuple[MergeListRow, ...]:
+    return tuple(
+        replace(
+            _make_row(pinned, audience, pinned.stage.value),
+            note=_explain_stage(pinned, audience, language, command),
+            steps=list_merge_steps(pinned, request, audience.state, language),
+        )
+        for pinned in request.pulls
+        if audience.can_see_item(pinned.pull)
     )
 
 
@@ -279,7 +290,7 @@ async def fetch_listing_at_once(item: IssueId, audience: Audience, send: Send) -
     return await fetch_merge_listing(item, audience, reads)
 
 
-def _make_audience(caller: Caller) -> Audience:
+def make_audience(caller: Caller) -> Audience:
     ports = caller.ports
     return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
 

@@ -1,0 +1,60 @@
+"""Ends ``ecos merge``: prints what is merged and what is still open, and offers to close the plan."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+
+import click
+
+from bot.cli.client.remote import call_as_operator, with_long_deadline
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text
+from bot.errors import Outage, UserMistake
+from bot.features.merging.arguments import ClosePlan, MergeList, MergeStepName
+from bot.features.merging.operations import CLOSE_OPERATION
+
+MAX_OPEN_ENTRIES_SHOWN = 10
+
+
+def describe_summary(merge_list: MergeList) -> Iterator[str]:
+    """Yield a line for each pull request that the request has merged, and for what is still open."""
+    summary = merge_list.summary
+    if summary is None:
+        return
+    steps_by_pull = {row.item: row.steps for row in merge_list.request}
+    for pull in summary.merged:
+        if pull.commit and pull.item in steps_by_pull:
+            steps = (step for step in steps_by_pull[pull.item] if step.name != MergeStepName.MERGE)
+            results = " ".join(f"{step.label}: {step.words}." for step in steps)
+            yield f"  {pull.item} is {pull.commit[:7]} on {pull.branch}. {results}"
+    if summary.still_open:
+        yield f"Still open in {merge_list.item}:"
+    for entry in summary.still_open[:MAX_OPEN_ENTRIES_SHOWN]:
+        yield f"  {entry.item or '[ ]'} {collapse_whitespace(entry.title)}"
+    if more := len(summary.still_open[MAX_OPEN_ENTRIES_SHOWN:]):
+        yield f'  {more} more: `ecos status "{merge_list.item}" --all`'
+
+
+def offer_to_close_plan(
+    environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool
+) -> None:
+    """Ask whether to close the plan, if it can be. Whatever happens here leaves the merge's exit code alone."""
+    summary = merge_list.summary
+    plan = merge_list.item
+    if summary is None or not summary.can_close:
+        return
+    if not may_ask:
+        if not summary.still_open:
+            print_safe_text(f"{plan} can be closed, on the dashboard or on GitHub.", err=True)
+        return
+    is_confirmed = False
+    with suppress(click.Abort):
+        question = f"Close the plan {plan}{' anyway' if summary.still_open else ''}?"
+        is_confirmed = click.confirm(question, err=True)
+    if not is_confirmed:
+        return
+    try:
+        arguments = ClosePlan(plan, len(summary.still_open))
+        call_as_operator(with_long_deadline(environment), CLOSE_OPERATION, arguments)
+    except (UserMistake, Outage) as error:
+        print_safe_text(f"Warning: {error}", err=True)
+    else:
+        print_safe_text(f"{plan} is closed.")

@@ -1,0 +1,44 @@
+"""Gives pages the stage of a plan with its time and cost, for ``plan/stage.html``."""
+
+from dataclasses import dataclass
+
+from bot.dashboard.cache import PageCache
+from bot.dashboard.page import BotParts, PageData, Viewer
+from bot.dashboard.runs.rows import UsageRow
+from bot.dashboard.runs.usage import may_see_cost
+from bot.features.awareness.stage.description import StageDescription, describe_plan_stage
+from bot.features.awareness.stage.finder import StageFinder
+from bot.features.awareness.stage.usage import PlanUsage, sum_plan_usage
+from bot.vocabulary import IssueId
+
+
+@dataclass(frozen=True, slots=True)
+class StageCard:
+    """Where a plan is, and what it has used. A plan on which only people work has neither."""
+
+    stage: StageDescription | None = None
+    usage: UsageRow | None = None
+
+
+async def build_stage_card(viewer: Viewer, parts: BotParts, plan: IssueId) -> StageCard:
+    def compute(reader: Viewer) -> PageData:
+        audience = reader.audience
+        finder = StageFinder(audience, reader.live)
+        stage = describe_plan_stage(plan, finder, audience.state.policy.language)
+        return {"stage": stage, "usage": stage and sum_plan_usage(plan, audience.work)}
+
+    cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "stage")
+    if cached["stage"] is None:
+        return StageCard()
+    return StageCard(cached["stage"], await describe_plan_usage(viewer, cached["usage"]))
+
+
+async def describe_plan_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:
+    """Describe ``usage``, if there is any. Its cost is only for a viewer who may see that of each issue."""
+    if not (usage.seconds or usage.dollars):
+        return None
+    item_by_repo = {item.repo: item for item in usage.items}
+    for item in item_by_repo.values():
+        if not await may_see_cost(viewer, item):
+            return UsageRow(usage.seconds, dollars=None, estimated=False)
+    return UsageRow(usage.seconds, usage.dollars, usage.estimated)

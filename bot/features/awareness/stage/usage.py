@@ -1,0 +1,34 @@
+"""Adds up the time and cost of a plan's agents."""
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.attempts import AGENT_RUNS, MICROS_PER_DOLLAR, Usage
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
+from bot.vocabulary import IssueId
+from bot.work.plan import find_contained_work
+from bot.work.status import WorkModel
+
+
+@dataclass(frozen=True, slots=True)
+class PlanUsage:
+    """What the attempts, repairs and reviews of a plan have used, once they have ended. Dropped issues count."""
+
+    seconds: int
+    dollars: float
+    estimated: bool
+    """Whether ``dollars`` is an upper bound, since an agent reported no cost."""
+    items: tuple[IssueId, ...]
+    """The plan and the issues on which that was spent."""
+
+
+def sum_plan_usage(plan: IssueId, work: WorkModel) -> PlanUsage:
+    runs = AGENT_RUNS.of(work.state)
+    review = PLAN_REVIEWS.of(work.state).get(plan)
+    issues = [item for item in (plan, *find_contained_work(plan, work)) if item in runs]
+    total = sum((runs[issue].total for issue in issues), review.total if review else Usage())
+    has_estimate = any(attempt.estimated for issue in issues for attempt in runs[issue].attempts)
+    return PlanUsage(
+        seconds=total.time // 1000,
+        dollars=total.cost / MICROS_PER_DOLLAR,
+        estimated=has_estimate or total.assumed_review_cost > 0,
+        items=(plan, *issues),
+    )
