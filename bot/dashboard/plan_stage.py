@@ -30,15 +30,18 @@ async def build_stage_card(viewer: Viewer, parts: BotParts, plan: IssueId) -> St
     cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "stage")
     if cached["stage"] is None:
         return StageCard()
-    return StageCard(cached["stage"], await describe_plan_usage(viewer, cached["usage"]))
+    return StageCard(cached["stage"], await _describe_usage(viewer, cached["usage"]))
 
 
-async def describe_plan_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:
-    """Describe ``usage``, if there is any. Its cost is only for a viewer who may see that of each issue."""
+async def _describe_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:
     if not (usage.seconds or usage.dollars):
         return None
-    item_by_repo = {item.repo: item for item in usage.items}
-    for item in item_by_repo.values():
-        if not await may_see_cost(viewer, item):
-            return UsageRow(usage.seconds, dollars=None, estimated=False)
+    if not await may_see_plan_cost(viewer, usage):
+        return UsageRow(usage.seconds, dollars=None, estimated=False)
     return UsageRow(usage.seconds, usage.dollars, usage.estimated)
+
+
+async def may_see_plan_cost(viewer: Viewer, usage: PlanUsage) -> bool:
+    """Return whether the viewer may see the cost of each part of the sum."""
+    item_by_repo = {item.repo: item for item in usage.items}
+    return all([await may_see_cost(viewer, item) for item in item_by_repo.values()])

@@ -85,7 +85,7 @@ try {
   await press("link", "Home");
   await look("merge-waits");
   await page.goBack();
-  await page.getByText("Everything here is merged already").waitFor(); // the page refreshes itself
+  await page.getByText("Merged 3 of 3 pull requests").waitFor(); // the page refreshes itself
   await look("merged");
   await press("link", "Show the plan");
   await page.getByText("3 of 3").first().waitFor();

@@ -1,18 +1,19 @@
 """Collects what the first screen of a review adds to its pull requests: the answer, the headline, time and cost."""
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.dashboard.page import Viewer
+from bot.dashboard.plan_stage import may_see_plan_cost
 from bot.dashboard.review.outlook import MergeOutlook, judge_outlook
 from bot.dashboard.runs.rows import UsageRow
-from bot.dashboard.runs.usage import describe_reviews, may_see_cost
-from bot.features.awareness.stage.description import describe_plan_stage, sum_plan_usage
+from bot.dashboard.runs.usage import describe_reviews
+from bot.features.awareness.stage.description import describe_plan_stage
 from bot.features.awareness.stage.finder import StageFinder
+from bot.features.awareness.stage.usage import sum_plan_usage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem, Review
 from bot.features.merging.listing import MergeListing
-from bot.state.feature_tables.attempts import AGENT_RUNS, MICROS_PER_DOLLAR
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.vocabulary import IssueId
 from bot.work.endings import is_done
 from bot.work.plan import find_contained_work
@@ -41,7 +42,7 @@ async def build_overview(
     has_unread_pull = any(issue.has_unread_pull for issue in review.missing)
     stage = describe_plan_stage(plan, StageFinder(audience, viewer.live), state.policy.language)
     issues = sorted(find_contained_work(plan, audience.work))
-    work_usage, review_usage = await _describe_usage(plan, issues, viewer)
+    work_usage, review_usage = await _describe_usage(plan, viewer)
     return Overview(
         merge=judge_outlook(plan, rows, listing, audience, has_unread_pull=has_unread_pull),
         headline=stage.headline if stage else "",
@@ -56,19 +57,14 @@ def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
     return viewer.find_item(owner, name, item.number)
 
 
-async def _describe_usage(
-    plan: IssueId, issues: Sequence[IssueId], viewer: Viewer
-) -> tuple[UsageRow | None, UsageRow | None]:
+async def _describe_usage(plan: IssueId, viewer: Viewer) -> tuple[UsageRow | None, UsageRow | None]:
     """Describe what the work and the reviews have used. A sum of costs needs the right to see each part."""
-    runs = AGENT_RUNS.of(viewer.audience.state)
-    attempted = [issue for issue in issues if issue in runs]
-    item_by_repo = {item.repo: item for item in (plan, *attempted)}
-    with_cost = all([await may_see_cost(viewer, item) for item in item_by_repo.values()])
-    total = sum_plan_usage(plan, viewer.audience)
-    is_estimated = any(attempt.estimated for issue in attempted for attempt in runs[issue].attempts)
+    usage = sum_plan_usage(plan, viewer.audience.work)
+    with_cost = await may_see_plan_cost(viewer, usage)
+    total = usage.total
     work = UsageRow(
         seconds=(total.time - total.review_time) // 1000,
         dollars=(total.cost - total.review_cost) / MICROS_PER_DOLLAR if with_cost else None,
-        estimated=with_cost and is_estimated,
+        estimated=with_cost and usage.has_estimated_attempt,
     )
     return work if total.time else None, describe_reviews(total, with_cost=with_cost)

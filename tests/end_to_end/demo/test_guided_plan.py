@@ -51,14 +51,14 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
 
         visitor.wait_for(re.escape(QUESTION))
         visitor.press("Answer", after=QUESTION, text="No.")
-        visitor.wait_for(rf"(?s){TITLE}(?:(?!</li>).)*3 pull requests")
+        visitor.wait_for("3 of 3 ready for review")
         visitor.follow("Review the plan")
         visitor.wait_for("All open work has a pull request")
         assert "choose_status" in visitor.page.text
 
         visitor.follow("Merge")
         visitor.press("Merge")
-        visitor.wait_for("Everything here is merged already")
+        visitor.wait_for("Merged 3 of 3 pull requests")
         visitor.follow("Runs")
         visitor.wait_for(r"(?s)(is-done.*){3}")
         item = re.findall(r"/runs/gerivdb/Docs/(\d+)", visitor.page.text)[0]

@@ -12,12 +12,23 @@ from bot.work.status import WorkModel
 class PlanUsage:
     """What the attempts, repairs and reviews of a plan have used, once they have ended. Dropped issues count."""
 
-    seconds: int
-    dollars: float
-    estimated: bool
-    """Whether ``dollars`` is an upper bound, since an agent reported no cost."""
+    total: Usage
+    has_estimated_attempt: bool
     items: tuple[IssueId, ...]
     """The plan and the issues on which that was spent."""
+
+    @property
+    def seconds(self) -> int:
+        return self.total.time // 1000
+
+    @property
+    def dollars(self) -> float:
+        return self.total.cost / MICROS_PER_DOLLAR
+
+    @property
+    def estimated(self) -> bool:
+        """Whether ``dollars`` is an upper bound, since an agent reported no cost."""
+        return self.has_estimated_attempt or self.total.assumed_review_cost > 0
 
 
 def sum_plan_usage(plan: IssueId, work: WorkModel) -> PlanUsage:
@@ -27,8 +38,7 @@ def sum_plan_usage(plan: IssueId, work: WorkModel) -> PlanUsage:
     total = sum((runs[issue].total for issue in issues), review.total if review else Usage())
     has_estimate = any(attempt.estimated for issue in issues for attempt in runs[issue].attempts)
     return PlanUsage(
-        seconds=total.time // 1000,
-        dollars=total.cost / MICROS_PER_DOLLAR,
-        estimated=has_estimate or total.assumed_review_cost > 0,
+        total=total,
+        has_estimated_attempt=has_estimate,
         items=(plan, *issues),
     )
