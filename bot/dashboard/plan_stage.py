@@ -37,8 +37,8 @@ async def _describe_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:
     if not (usage.seconds or usage.dollars):
         return None
     if not await may_see_plan_cost(viewer, usage):
-        return UsageRow(usage.seconds, dollars=None, estimated=False)
-    return UsageRow(usage.seconds, usage.dollars, usage.estimated)
+        return UsageRow(seconds=usage.seconds, dollars=None, estimated=False)
+    return UsageRow(seconds=usage.seconds, dollars=usage.dollars, estimated=usage.estimated)
 
 
 async def may_see_plan_cost(viewer: Viewer, usage: PlanUsage) -> bool:

@@ -147,6 +147,8 @@ def show_roll_up(plan: Data, *, whole: bool = True, headline: str = "") -> None:
     Without ``whole``, a terminal shows only as much of the open work as fits on it, or of the finished work if
     none is open. A ``headline`` takes the place of the bar on a terminal. A pipe gets both, for scripts.
     """
+    if headline and plan["state"] != "open":
+        headline += f" · {plan['state']}"
     if not is_stdout_terminal():
         _print_lines(partial(_render_roll_up, plan, headline))
         return

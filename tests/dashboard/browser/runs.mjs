@@ -39,6 +39,6 @@ export default async function ({ live, plain, prefix, press, onIssue, check, che
     await visit(await live.locator('a[href*="/drafts/"]').first().getAttribute("href"));
     if (button === "Approve") await check(live);
     await press(plain, button);
-    assert.equal(new URL(plain.url()).pathname, `${prefix}/`);
+    assert.match(new URL(plain.url()).pathname.slice(prefix.length), button === "Approve" ? /^\/(masters|issues)\// : /^\/$/);
   }
 }
