@@ -424,3 +424,15 @@ def test_failed_check_of_a_queued_pull_request_holds_the_related_ones_ahead_of_i
     )
     pass_all_tests(desk)
     assert desk.list_merged() == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("base-fails", "skipped")]
+)
+def test_step_of_the_tests_counts_as_passed_only_after_a_pass(outcome, state):
+    desk = RunnerDesk()
+    desk.merge(FIRST)
+    assert desk.ask(ListMerge(FIRST)).request[0].steps[0].state == "running"
+    desk.report(outcome)
+    assert desk.ask(ListMerge(FIRST)).request[0].steps[0].state == state

@@ -8,6 +8,7 @@ from typing import Any, get_type_hints
 import pytest
 from jinja2 import Environment, nodes
 
+from bot.features.awareness.stage.position import StageCounts
 from bot.features.drafts.research.matcher import ReferenceVerdict
 from bot.lab.sandbox.markup import render
 from bot.record.clients import AgentAttemptEnding
@@ -40,6 +41,8 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "attempt.ending": ("", *AgentAttemptEnding),
     "result.ending": ("", *AgentAttemptEnding),
     "run.need": ("", *InterventionReason),
+    "details.counts": (StageCounts(),),
+    "headline.counts": (StageCounts(),),
     "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),
     "verdict_title.verdict": ("done", "postponed", "question"),

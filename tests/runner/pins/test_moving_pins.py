@@ -64,6 +64,7 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     await plan.skip_minutes(2)
     assert not plan.is_merged(APP_PULL)
     assert "`ecos merge` on the runner's machine" in (await plan.find_request_row()).note
+    assert (await plan.find_request_row()).steps[1].words == "under way"
 
     assert await plan.run_once() == []
 
@@ -71,6 +72,7 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main")
     note = (await plan.find_request_row()).note
     assert f"{plan.get_branch().head[:7]}` that moved its pins" in note
+    assert (await plan.find_request_row()).steps[1].words == "moved"
 
 
 async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(submodule):
