@@ -57,7 +57,7 @@ class StandIn:
     pin: Pin
     library: Library
     folder: PurePath
-    """The folder with the library's files, beside the working tree. It has no ``.git``."""
+    """The folder with the library's files, beside the working tree. Only a person's clone has a ``.git``."""
     commit: str
 
 

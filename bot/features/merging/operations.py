@@ -1,4 +1,4 @@
-"""The operations behind ``ecos merge``. Only the terminal may call them: they are no tools of agents."""
+"""The operations behind ``ecos merge`` and ``ecos checkout``. Only the terminal may call them, and no agent."""
 
 from functools import partial
 
@@ -8,7 +8,9 @@ from bot.features.merging.arguments import (
     JudgeChecks,
     JudgedChecks,
     ListMerge,
+    ListPlanPulls,
     MergeList,
+    PlanPulls,
     RequestMerge,
 )
 
@@ -39,6 +41,15 @@ def _make_close_handler(parts: HandlerParts) -> Handler[ClosePlan, bool]:
     return partial(close_plan_for_terminal, parts[Calls])
 
 
+def _make_pulls_handler(parts: HandlerParts) -> Handler[ListPlanPulls, PlanPulls]:
+    from bot.features.merging.tools.plan_pulls import list_plan_pulls
+
+    return list_plan_pulls
+
+
+PULLS_OPERATION = Operation(
+    "merge.pulls", ListPlanPulls, PlanPulls, _make_pulls_handler, OperationEffect.READS, slow=True
+)
 CLOSE_OPERATION = Operation("merge.close", ClosePlan, bool, _make_close_handler, slow=True)
 CHECKS_OPERATION = Operation(
     "merge.checks",

@@ -47,7 +47,7 @@ _TREE_SETTINGS = {
 _LITTER_HEADING = "# no work\n"
 """The comment in ``info/exclude`` that precedes each rule that the runner has added for litter."""
 _LITTER_RULE_PATTERN = re.compile(f"\n{_LITTER_HEADING}.*\n")
-_UNFINISHED_OPERATION_FILES = (
+UNFINISHED_OPERATION_FILES = (
     "MERGE_HEAD",
     "MERGE_MSG",
     "MERGE_MODE",
@@ -303,7 +303,7 @@ class WorkingTree:
         if not self._is_branch_at(commit):
             await self.git("update-ref", self._branch_ref, commit)
         self._write_git_file("HEAD", f"ref: {self._branch_ref}\n")
-        for name in _UNFINISHED_OPERATION_FILES:
+        for name in UNFINISHED_OPERATION_FILES:
             remove_tree(self._git_folder / name)
         return commit
 

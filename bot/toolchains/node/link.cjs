@@ -54,7 +54,10 @@ function pack(standIn) {
 
 function build(standIn, scratch) {
   const folder = path.join(scratch, "package");
-  fs.cpSync(standIn.folder, folder, { recursive: true, verbatimSymlinks: true });
+  // A person's clone also has a history and installed packages.
+  const isClone = fs.existsSync(path.join(standIn.folder, ".git"));
+  const filter = (file) => !(isClone && [".git", "node_modules"].includes(path.basename(file)));
+  fs.cpSync(standIn.folder, folder, { recursive: true, verbatimSymlinks: true, filter });
   const manifestFile = path.join(folder, "package.json");
   // A package that is only ever installed from git may lack a name or a version, which an archive needs.
   const manifest = { name: standIn.name, version: "0.0.0", ...readJson(manifestFile) };

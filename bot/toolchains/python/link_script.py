@@ -91,7 +91,9 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
 def build_wheel(plan: LinkPlan, sibling: Sibling, scratch: Path) -> Path:
     """Build a wheel from a copy of ``sibling``, since a build leaves files in the folder that it builds."""
     name = Path(sibling.folder).name
-    source = shutil.copytree(sibling.folder, scratch / "sources" / name, symlinks=True)
+    source = shutil.copytree(
+        sibling.folder, scratch / "sources" / name, symlinks=True, ignore=list_local_folders
+    )
     output = scratch / "wheels" / name
     if plan.uses_uv:
         command = ["uv", "build", "--wheel", "--python", sys.executable, "--out-dir"]
@@ -100,6 +102,13 @@ def build_wheel(plan: LinkPlan, sibling: Sibling, scratch: Path) -> Path:
     variables = dict.fromkeys(VERSION_VARIABLES, sibling.version)
     run(*command, str(output), str(source), variables=variables)
     return next(output.glob("*.whl"))
+
+
+def list_local_folders(folder: str, names: list[str]) -> list[str]:
+    """Return the history and the environments among ``names``, if ``folder`` is a person's clone."""
+    if ".git" not in names:
+        return []
+    return [".git", *(name for name in names if Path(folder, name, "pyvenv.cfg").exists())]
 
 
 def read_name(requirement: str) -> str:

@@ -1,0 +1,143 @@
+"""Sets up and links a person's clone, with the job that the runner would use for its tests."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass
+from pathlib import Path
+
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.commit_tests import CommandFailure, run_set_up
+from bot.runner.git.check import PublishRules
+from bot.runner.git.tree import WorkingTree
+from bot.runner.libraries.siblings import Sibling
+from bot.runner.libraries.stand_ins import plan_link
+from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.parts import RunnerParts
+from bot.runner.plan_checkout.clone import PersonalClone
+from bot.runner.plan_checkout.folder import PlanFolder
+from bot.system.files import is_link, remove_tree
+from bot.toolchains.toolchain import LINKS_FOLDER
+
+_OUTSIDE_PREFIX = "../"
+_GIT_SETTINGS_PATTERNS = ("config", "config.worktree", "commondir", "hooks/*")
+"""The files in ``.git`` that can make git start a program."""
+
+
+@dataclass(frozen=True, slots=True)
+class CloneSetUp:
+    """The set-up of one clone, ready to be shown and run."""
+
+    clone: PersonalClone
+    job: LaunchJob
+    surroundings: Surroundings
+
+    @property
+    def link_variables(self) -> dict[str, str]:
+        """The variables without which a person's own commands would lose the link."""
+        for_fetching = self.surroundings.dependencies.build_variables()
+        return {
+            name: text for name, text in self.job.link.variables.items() if name not in for_fetching
+        }
+
+    async def run(self, notes: list[str]) -> CommandFailure | None:
+        """Run the commands, and add remarks to ``notes``. Raises LeftAlone, CannotStart, Outage and OSError."""
+        clone = self.clone
+        job = self.job
+        await clone.check_is_on_plan()  # The question may have waited for long.
+        async with clone.generated.reveal():
+            await clone.check_submodules_are_clean(self.surroundings.files.submodules)
+            await self._remove_earlier_link()
+            self._write_dependency_files()
+            async with clone.generated.watch_set_up(notes):
+                trees = (clone.path, *job.siblings)
+                with _restore_git_settings(trees) if job.profile.has_wrapper else nullcontext():
+                    return await run_set_up(job, self.surroundings)
+
+    async def _remove_earlier_link(self) -> None:
+        generated = self.clone.generated
+        await generated.discard(await generated.list_edited())
+        remove_tree(self.clone.path / LINKS_FOLDER)
+
+    def _write_dependency_files(self) -> None:
+        target = self.clone.target
+        files = self.job.link.files
+        inside = {path: files[path] for path in files if not path.startswith(_OUTSIDE_PREFIX)}
+        tree = WorkingTree(
+            self.clone.path, target.branch, target.source.unbound_git, PublishRules()
+        )
+        tree.write_dependency_files(self.surroundings.served_copies, inside)
+
+
+async def prepare_set_up(
+    parts: RunnerParts, folder: PlanFolder, clone: PersonalClone, siblings: Sequence[Sibling]
+) -> CloneSetUp:
+    """Fetch what the set-up of ``clone`` needs, and run none of its code. Raises Outage."""
+    target = clone.target
+    surroundings = await gather_surroundings(
+        parts, target.repository, target.remote, target.commit, siblings
+    )
+    scratch = folder.own_folder / str(target.remote.id)
+    job = LaunchJob(
+        parts.profile,
+        target.repository,
+        workspace=clone.path,
+        clone=target.source.path / "objects",
+        folder=scratch,
+        log=folder.own_folder / f"{clone.record.name}.log",
+        environment=parts.environment,
+        tokens=(parts.pulls.token(),),
+        siblings=tuple(folder.path / sibling.name for sibling in siblings),
+    )
+    return CloneSetUp(clone, surroundings.add_to_job(job), surroundings)
+
+
+def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
+    """Return the files that links need beside the clones. All clones read them, so they name all stand-ins."""
+    stand_ins = {
+        (row.sibling.name, row.pin.toolchain): row
+        for set_up in set_ups
+        for row in set_up.surroundings.stand_ins
+    }
+    texts = {}
+    for set_up in set_ups:
+        job = set_up.job
+        if paths := [path for path in job.link.files if path.startswith(_OUTSIDE_PREFIX)]:
+            files = set_up.surroundings.files
+            link = plan_link(
+                job.profile, job.repository, job.workspace, files, [*stand_ins.values()]
+            )
+            texts |= {path.removeprefix(_OUTSIDE_PREFIX): link.files[path] for path in paths}
+    return texts
+
+
+@contextmanager
+def _restore_git_settings(trees: Sequence[Path]) -> Iterator[None]:
+    """Undo what the block does to the settings and hooks of ``trees``, since git runs outside the wrapper."""
+
+    def read_settings() -> dict[Path, bytes]:
+        folders = (tree / ".git" for tree in trees)
+        files = (
+            file
+            for folder in folders
+            for name in _GIT_SETTINGS_PATTERNS
+            for file in folder.glob(name)
+        )
+        return {
+            file: file.read_bytes() for file in files if file.is_file() and not is_link(file.parent)
+        }
+
+    before = read_settings()
+    modes = {file: file.stat().st_mode for file in before}
+    try:
+        yield
+    finally:
+        after = read_settings()
+        for file, _ in after.items() - before.items():
+            remove_tree(file)
+        for file, content in before.items() - after.items():
+            if not file.parent.is_dir() or is_link(file.parent):
+                remove_tree(file.parent)
+                file.parent.mkdir()
+            remove_tree(file)
+            file.write_bytes(content)
+            file.chmod(modes[file])

@@ -1,0 +1,228 @@
+"""A person's clone follows the plan, and keeps all that the person has done in it."""
+
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.runner.git.clone import BareClone
+from bot.runner.git.program import Git
+from bot.runner.plan_checkout.clone import LeftAlone, PersonalClone
+from bot.runner.plan_checkout.folder import PlanFolder, choose_default_folder, open_plan_folder
+from bot.runner.plan_checkout.targets import CloneTarget
+from bot.runner.pulls import RemoteRepository
+from tests.runner.git.origin import (
+    ISOLATED_GIT_ENVIRONMENT,
+    TOKEN,
+    commit_files,
+    run_git_command,
+    write_files,
+)
+
+pytestmark = pytest.mark.anyio
+PLAN = "acme/api#1"
+BRANCH = "ecos/plan-1"
+
+
+@dataclass
+class Desk:
+    """A repository that stands in for GitHub's, and a plan's folder with its clone."""
+
+    origin: Path
+    folder: PlanFolder
+
+    @property
+    def tree(self):
+        return self.folder.path / "api"
+
+    async def open_clone(self, branch=BRANCH):
+        remote = RemoteRepository(id=1, clone_url=str(self.origin), default_branch="main")
+        git = Git.from_user_environment(ISOLATED_GIT_ENVIRONMENT)
+        source = BareClone(self.origin.with_name("runner") / "1", git, lambda: TOKEN)
+        commit = await source.fetch_tip(remote, branch)
+        target = CloneTarget(
+            "acme/api", remote, source, commit, {} if branch == "main" else {2: branch}, {}
+        )
+        return PersonalClone(self.folder, self.folder.register_clone(1, "acme/api", ()), target)
+
+    async def update(self, branch=BRANCH):
+        return await (await self.open_clone(branch)).update()
+
+    async def generate(self, files):
+        """Write ``files`` as a set-up does, and return the notes."""
+        notes = []
+        generated = (await self.open_clone()).generated
+        async with generated.reveal(), generated.watch_set_up(notes):
+            write_files(self.tree, files)
+        return notes
+
+    def run_shell(self, script):
+        script = f"git config user.name Ann; git config user.email ann@example.com; {script}"
+        subprocess.run(
+            ["sh", "-ec", script], cwd=self.tree, env=ISOLATED_GIT_ENVIRONMENT, check=True
+        )
+
+    def read_files(self):
+        return {file.name: file.read_text() for file in self.tree.iterdir() if file.is_file()}
+
+    def read_state(self):
+        return (
+            self.read_files(),
+            run_git_command(self.tree, "rev-parse", "HEAD", "--branches"),
+            self.read_status(),
+        )
+
+    def read_status(self):
+        return run_git_command(self.tree, "status", "--porcelain")
+
+
+@pytest.fixture
+async def desk(tmp_path):
+    origin = tmp_path / "origin"
+    run_git_command(tmp_path, "init", "-b", "main", "origin")
+    commit_files(origin, {"code": "1", "other": "1"})
+    run_git_command(origin, "switch", "-c", BRANCH)
+    commit_files(origin, {"code": "2"})
+    with open_plan_folder(tmp_path / "plan", PLAN) as folder:
+        desk = Desk(origin, folder)
+        assert await desk.update() == "cloned"
+        yield desk
+
+
+@pytest.mark.parametrize(
+    ("script", "reason"),
+    [
+        ("echo new >> .git/info/exclude; echo mine > new", "your changes to new"),
+        ("git commit --allow-empty -m Mine", "commits of yours"),
+        *(
+            pytest.param(*case, marks=pytest.mark.long)
+            for case in (
+                ("echo mine > code", "your changes to code"),
+                ("echo mine > code; git add code", "your changes to code"),
+                ("rm code", "your changes to code"),
+                ("echo mine > new", "your changes to new"),
+                (
+                    "echo new >> .git/info/exclude; mkdir new; echo mine > new/file",
+                    "your changes to new",
+                ),
+                ("git commit --amend -m Mine", "commits of yours"),
+                ("git switch -c mine", "you are on the branch mine"),
+                ("git switch --detach", "you are on no branch"),
+                ("git rebase --exec false HEAD^ || true", "in progress"),
+            )
+        ),
+    ],
+)
+async def test_clone_is_left_as_it_is_if_own_work_is_in_the_way(desk, script, reason):
+    desk.run_shell(script)
+    before = desk.read_state()
+    commit_files(desk.origin, {"code": "3", "new": "3"})
+
+    with pytest.raises(LeftAlone, match=reason):
+        await desk.update()
+
+    assert desk.read_state() == before
+
+
+@pytest.mark.long
+async def test_other_edits_survive_a_push_a_force_push_and_a_merge(desk):
+    mine = {"other": "mine", "notes": "mine"}
+    write_files(desk.tree, mine)
+    pushed = commit_files(desk.origin, {"code": "3"})
+    assert await desk.update() == "updated"
+    assert await desk.update() == "up to date"
+
+    run_git_command(desk.origin, "reset", "--hard", "HEAD^")
+    assert "force-push" in await desk.update()
+    assert desk.read_files() == mine | {"code": "2"}
+    assert run_git_command(desk.tree, "branch", "--contains", pushed)
+
+    run_git_command(desk.origin, "switch", "main")
+    commit_files(desk.origin, {"code": "merged"})
+    run_git_command(desk.origin, "branch", "-D", BRANCH)
+    assert "switched" in await desk.update("main")
+    assert desk.read_files() == mine | {"code": "merged"}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("branch", [BRANCH, "main"])
+async def test_advice_for_own_commits_works_and_keeps_them(desk, branch):
+    commit_files(desk.tree, {"notes": "mine"})
+    assert await desk.update() == "up to date, with commits of yours"
+    run_git_command(desk.origin, "switch", branch)
+    commit_files(desk.origin, {"code": "3"})
+    with pytest.raises(LeftAlone) as refusal:
+        await desk.update(branch)
+
+    desk.run_shell(str(refusal.value).split("`")[1])
+
+    assert "up to date" in await desk.update(branch)
+    assert desk.read_files()["code"] == "3"
+    assert run_git_command(desk.tree, "show", f"{BRANCH}:notes") == "mine"
+
+
+async def test_generated_files_stay_out_of_commits_and_block_no_update(desk):
+    write_files(desk.tree, {"build/notes": "mine"})
+    await desk.generate(
+        dict.fromkeys(("code", "other", "new", "vendor/lib", "build/[a] b"), "linked")
+    )
+    desk.run_shell("git add --all")
+    assert desk.read_status() == "A  build/notes"
+
+    commit_files(desk.origin, {"code": "3", "new": "3"})
+
+    assert await desk.update() == "updated"
+    assert desk.read_files() == {"code": "3", "new": "3", "other": "linked"}
+    assert desk.read_status() == "A  build/notes"
+
+
+@pytest.mark.long
+async def test_generated_file_is_the_persons_once_they_edit_it(desk):
+    await desk.generate({"code": "linked"})
+    write_files(desk.tree, {"code": "mine"})
+    commit_files(desk.origin, {"code": "3"})
+
+    with pytest.raises(LeftAlone):
+        await desk.update()
+
+    assert (desk.read_files()["code"], desk.read_status()) == ("mine", "M code")
+
+
+@pytest.mark.long
+async def test_edit_that_a_set_up_overwrites_is_saved(desk):
+    write_files(desk.tree, {"code": "mine"})
+
+    (note,) = await desk.generate({"code": "linked"})
+
+    assert run_git_command(desk.tree, *note.split("`")[1].split()[1:]) == "mine"
+
+
+def test_foreign_folder_busy_folder_and_that_of_another_plan_are_refused(tmp_path):
+    def check_is_refused(path, plan, reason):
+        with pytest.raises(UserMistake, match=reason), open_plan_folder(path, plan):
+            pass
+
+    with open_plan_folder(tmp_path / "plan", PLAN):
+        check_is_refused(tmp_path / "plan", PLAN, "let it end first")
+    check_is_refused(tmp_path / "plan", "acme/api#2", f"clones of {PLAN}")
+    check_is_refused(tmp_path, PLAN, "new or empty folder")
+    assert not (tmp_path / ".ecos-checkout").exists()
+
+
+def test_equal_names_get_their_owners_and_keep_them(tmp_path):
+    repositories = ["ann/lib", "bob/Lib", "ann/web"]
+    with open_plan_folder(tmp_path / "plan", PLAN) as folder:
+        names = [folder.register_clone(*row, repositories).name for row in enumerate(repositories)]
+    with open_plan_folder(tmp_path / "plan", PLAN) as folder:
+        assert folder.register_clone(0, "ann/lib", ["ann/lib"]).name == "ann-lib"
+    assert names == ["ann-lib", "bob-Lib", "web"]
+
+
+def test_default_folder_is_the_enclosing_one_of_the_plan_and_never_in_a_project(tmp_path):
+    with open_plan_folder(tmp_path / "plan", PLAN):
+        write_files(tmp_path, {"plan/api/.git/HEAD": "", "project/.git/HEAD": ""})
+
+    assert choose_default_folder(PLAN, tmp_path / "plan/api/src") == tmp_path / "plan"
+    assert choose_default_folder(PLAN, tmp_path / "project/src") == tmp_path / "api-1"
