@@ -132,12 +132,6 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             COMMENT_COMMANDS_MODULE,
             ("'api#12'",),
         ),
-        Entry(
-            "checkout",
-            "Clone a plan's branches side by side, to try them",
-            "plans",
-            ("'api#12'", "'api#12' gift-cards --yes"),
-        ),
         Entry("drop", "Take one issue's work out of its pull request", "plans", ("'web#7'",)),
         Entry(
             "merge",
@@ -149,6 +143,12 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("doctor", "Check the set-up, and say what to fix", "checkup", ("", "--all")),
     ),
     "Plans and links": (
+        Entry(
+            "checkout",
+            "Clone a plan's branches side by side, to try them",
+            "plans",
+            ("'api#12'", "'api#12' gift-cards --yes"),
+        ),
         Entry(
             "track",
             "Make an issue a master issue, which gets a roll-up of its work",

@@ -1,5 +1,6 @@
 """Sets up and links a person's clone, with the job that the runner would use for its tests."""
 
+import os
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
@@ -15,7 +16,7 @@ from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder
-from bot.system.files import is_link, remove_tree
+from bot.system.files import is_link, remove_tree, write_script
 from bot.toolchains.toolchain import LINKS_FOLDER
 
 _OUTSIDE_PREFIX = "../"
@@ -127,7 +128,7 @@ def _restore_git_settings(trees: Sequence[Path]) -> Iterator[None]:
         }
 
     before = read_settings()
-    modes = {file: file.stat().st_mode for file in before}
+    scripts = {file for file in before if os.access(file, os.X_OK)}
     try:
         yield
     finally:
@@ -139,5 +140,7 @@ def _restore_git_settings(trees: Sequence[Path]) -> Iterator[None]:
                 remove_tree(file.parent)
                 file.parent.mkdir()
             remove_tree(file)
-            file.write_bytes(content)
-            file.chmod(modes[file])
+            if file in scripts:
+                write_script(file, content)
+            else:
+                file.write_bytes(content)
