@@ -7,6 +7,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
 
+from bot.dashboard.home.adoption import handle_adoption
 from bot.dashboard.page import (
     BotParts,
     Forbidden,
@@ -309,6 +310,7 @@ async def _can_write_profile_repositories(viewer: Viewer, agent: Agent, parts: B
 FORM_HANDLERS: dict[
     str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]
 ] = {
+    "/actions/adopt": handle_adoption,
     "/actions/track": _handle_track,
     "/actions/close-plan": handle_plan_closing,
     "/actions/split": _handle_split,
@@ -334,6 +336,7 @@ A handler returns the page to show next, or its path. If it returns a notice or 
 form is shown again.
 """
 CONFIRMATIONS = {
+    "/actions/adopt": message("ecos now keeps GitHub up to date."),
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),

@@ -11,14 +11,16 @@ from bot.cli.up.preflight import LazyMachine
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.dashboard_memory import DashboardMemory
 from bot.dashboard.web import Dashboard
+from bot.lab.sandbox import acts
 from bot.record.action import WithdrawOwnComment
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Parked, PermanentWriteRefusal, Received
 from bot.state.fold.refusals import record_refusal
-from bot.vocabulary import CommentId
+from bot.vocabulary import CommentId, Permission
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.time_zone import in_paris as in_paris
 
 
@@ -97,3 +99,15 @@ def test_only_the_operator_accepts_test_commands_and_only_those_that_were_shown(
     assert Visitor(harness, "anna", ritas).post("/preflight").status_code == 403
     assert "have changed" in Visitor(harness, "anna").post("/preflight", test_offer="old").text
     assert not [*tmp_path.rglob("tests.yml")]
+
+
+def test_adoption_by_the_button_needs_maintain_rights():
+    harness = AgentHarness(replace(build_test_policy(), adopted=()))
+    harness.act(acts.SetRole("anna", parse_issue_name("WAZAA#29").repo, "rita", Permission.WRITE))
+    anna = Visitor(harness, "anna")
+    form = {"item": "gerivdb/WAZAA/29"}
+
+    assert Visitor(harness, "rita").post("/actions/adopt", **form).status_code == 403
+    assert anna.json("/")["plan_to_adopt"]["number"] == 29
+    assert anna.post("/actions/adopt", **form).is_redirect
+    assert anna.json("/")["plan_to_adopt"] is None

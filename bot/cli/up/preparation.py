@@ -114,8 +114,7 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
         print_safe_text(f"Now {warning}.")
     if not outcome.answers.adopted:
         print_safe_text(
-            "To let ecos also keep progress, links and checks up to date on GitHub, "
-            "comment `/ecos adopt` on a plan."
+            "Once you have a plan, the dashboard offers to keep its progress up to date on GitHub."
         )
 
 

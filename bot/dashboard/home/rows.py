@@ -175,3 +175,4 @@ class HomeActions:
     base_tests: list[BaseTestNotice]
     today: str
     failures: Failures
+    plan_to_adopt: NamedItem | None

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.dashboard.cache import PageCache
+from bot.dashboard.home.adoption import find_plan_to_adopt
 from bot.dashboard.home.failures import count_failures
 from bot.dashboard.home.needs import (
     MAX_ROWS_PER_GROUP,
@@ -59,6 +60,7 @@ async def show_home(viewer: Viewer, request: Request) -> PageData:
         base_tests=list_base_test_notices(viewer, parts),
         today=format_day(parts.now()),
         failures=count_failures(viewer, parts),
+        plan_to_adopt=find_plan_to_adopt(viewer, parts),
     )
     return {**cached["overview"], **to_plain(needs), **to_plain(actions)}
 

@@ -45,7 +45,9 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories_without_an_
         preview = await submit("/actions/new-plan", **box)
         await submit("/actions/new-plan", **box, **parse_form_fields(preview, "/actions/new-plan"))
         proposal = await up.says("Read and approve it: ")
-        assert "A proposal waits for your approval" in (await browser.get("/")).text
+        home = (await browser.get("/")).text
+        assert "A proposal waits for your approval" in home
+        assert home.count("Review the proposed issues") == 1
         assert "ecos knows none that fits" in (await browser.get(proposal)).text
 
         laptop.act(acts.WriteFile, "app", "Makefile", "test:\n")
@@ -65,6 +67,11 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories_without_an_
         await up.says("/review/noor/core/1")
         assert "2 of 2 ready for review" in (await browser.get("/")).text
         assert (await laptop.run("plan", "core#1"))[1].count("Test passed: make test") == 2
+
+        adoption = parse_form_fields((await browser.get("/")).text, "/actions/adopt")
+        home = await submit("/actions/adopt", **adoption)
+        assert "now keeps GitHub up to date" in home
+        assert "/actions/adopt" not in home
 
     assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
     assert len(re.findall(r"\? \[", up.output)) == 3

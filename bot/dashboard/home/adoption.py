@@ -1,0 +1,25 @@
+"""Offers the adoption once there is a plan, since a first start without one does not ask for it."""
+
+from bot.dashboard.page import BotParts, Request, Viewer
+from bot.dashboard.submitting import authorize_form_item, raise_if_refused, submit_for_decision
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.review_data import NamedItem
+from bot.orchestrator.inputs.adoption import find_proposal_issue
+from bot.record.inbound import DashboardCommandSubmitted
+from bot.vocabulary import Permission
+
+
+def find_plan_to_adopt(viewer: Viewer, parts: BotParts) -> NamedItem | None:
+    """Return for an operator the plan whose comment proposes the adoption, if there is one."""
+    plan = find_proposal_issue(parts.state) if viewer.operates else None
+    if plan is None or plan not in viewer.audience.state.items:
+        return None
+    return name_item(plan, viewer.audience)
+
+
+async def handle_adoption(viewer: Viewer, request: Request) -> None:
+    """Do what ``/ecos adopt`` does on the form's item."""
+    assert viewer.user is not None
+    item = await authorize_form_item(viewer, request, Permission.MAINTAIN)
+    command = DashboardCommandSubmitted(item, viewer.user, ("adopt",))
+    raise_if_refused(await submit_for_decision(request.parts, command), item, viewer)
