@@ -67,6 +67,34 @@ def test_answer_follows_the_checks_and_the_request():
     desk.settle()
     assert read_outlook(desk)["answer"] == "no"
     assert desk.list_stages()[0] == "checks-failed"
+    desk.end_checks()
+    desk.settle()
+    assert read_outlook(desk)["answer"] == "stopped"
+
+
+@pytest.mark.long
+def test_required_review_is_an_obstacle_as_in_a_merge():
+    desk = MergeHarness()
+    desk.act(acts.RequireReview("anna", parse_issue_name(FIRST).repo))
+    desk.end_checks()
+    assert read_outlook(desk)["answer"] == "no"
+    desk.merge()
+    assert desk.list_stages()[0] == "protected"
+
+
+@pytest.mark.long
+def test_dropped_work_in_a_dependent_holds_its_library_back_as_in_a_merge():
+    night = NightHarness([Work("Store")])
+    needs_store = f"Depends on gerivdb/{night.issue}"
+    night.issues += [night.open_issue(Work(title, WEB, body=needs_store)) for title in "AB"]
+    for _ in night.issues:
+        night.do_next_issue()
+    night.does(acts.CloseIssue, "anna", night.issues[-1], False)
+
+    assert read_outlook(night)["answer"] == "no"
+    night.says("anna", night.plan, "/ecos merge")
+    night.settle()
+    assert night.state.items[night.id(night.pulls[API])].is_open_pull
 
 
 @pytest.mark.long

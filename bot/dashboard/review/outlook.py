@@ -1,6 +1,6 @@
 """Answers "can I merge?" with the listing and the checks that a merge uses. No model's verdict has a part in it."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import StrEnum
@@ -11,12 +11,15 @@ from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem, PullReview
 from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_stored_caveats
+from bot.features.merging.dependencies import map_dependents
+from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.listing import MergeListing
 from bot.features.merging.selection import (
     LeftOut,
     OmissionReason,
     find_open_pulls,
     find_parts,
+    is_by_outsider,
     list_red_prerequisites,
     select_pulls,
 )
@@ -25,7 +28,7 @@ from bot.features.merging.tools.service import fetch_listing_at_once
 from bot.features.merging.whole_plan import do_checks_count_in_advance
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
-from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
@@ -46,6 +49,8 @@ class MergeAnswer(StrEnum):
     """A runner has opened a pull request that ecos has not read."""
     NO_PULL = "no-pull"
     NO = "no"
+    STOPPED = "stopped"
+    """The last request stopped at these commits, for a cause that may remain, such as a failed test."""
     IN_PART = "in-part"
     WITH_WARNINGS = "with-warnings"
     AFTER_CHECKS = "after-checks"
@@ -120,9 +125,10 @@ def judge_outlook(
         for pull in taken
         if (words := _explain_stop(pull, rows[pull], listing, audience))
     ]
-    requests = [(rows[pull].item, merge) for pull in taken if (merge := rows[pull].merge)]
+    stops = stops or _list_held_back(taken, left_out, rows, audience)
+    requests = [merge for pull in taken if (merge := rows[pull].merge)]
     running_count = sum(
-        merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for _, merge in requests
+        merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for merge in requests
     )
     warnings = [
         _describe_caveat(caveat, audience)
@@ -139,6 +145,8 @@ def judge_outlook(
         answer = MergeAnswer.MERGING
     elif stops:
         answer = MergeAnswer.NO
+    elif _has_stopped_at_same_heads(taken, rows, state):
+        answer = MergeAnswer.STOPPED
     elif left_out:
         answer = MergeAnswer.IN_PART
     elif warnings:
@@ -193,6 +201,41 @@ def _explain_stop(
         if merge_state == "blocked" and not (_awaits_checks(row) or row.waits_for):
             return message("does not meet the rules of its base branch, such as a required review.")
     return None
+
+
+def _list_held_back(
+    taken: Sequence[IssueId],
+    left_out: Sequence[LeftOut],
+    rows: Mapping[IssueId, PullReview],
+    audience: Audience,
+) -> list[MergeNotice]:
+    """List those of ``taken`` that would stop since a dependent, which is left out, could not follow them."""
+    state = audience.state
+    broken = {
+        omission.pull
+        for omission in left_out
+        if (row := rows.get(omission.pull)) and not is_by_outsider(omission.pull, state)
+        if omission.dropped
+        or list_dropped_issues(omission.pull, state)
+        or row.has_conflict
+        or (row.checks.failed and do_checks_count_in_advance(omission.pull, state))
+    }
+    if not broken:
+        return []
+    dependents = map_dependents([*rows], audience)
+    words = message("is held back, since a pull request that depends on it could not follow.")
+    return [MergeNotice(rows[pull].item, words) for pull in taken if dependents[pull] & broken]
+
+
+def _has_stopped_at_same_heads(
+    taken: Sequence[IssueId], rows: Mapping[IssueId, PullReview], state: State
+) -> bool:
+    requests = (find_merge_request(pull, state) for pull in taken)
+    stopped = [pinned for _, pinned in filter(None, requests) if pinned.has_stopped]
+    return bool(stopped) and all(
+        pinned.head == rows[pinned.pull].head and pinned.stage is not MergeStage.CANCELLED
+        for pinned in stopped
+    )
 
 
 def _will_checks_run_again(pull: IssueId, row: PullReview, state: State) -> bool:
