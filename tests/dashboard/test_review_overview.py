@@ -7,7 +7,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.dashboard.night_harness import STUB, WEAKENED, NightHarness, Work, list_works, play_night
 from tests.dashboard.visitor import Visitor
-from tests.features.merging.desk import FIRST, MergeHarness
+from tests.features.merging.desk import FIRST, MergeHarness, build_store
 from tests.features.runs.joint_harness import API, WEB
 from tests.replica.harness import parse_issue_name
 
@@ -35,6 +35,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     assert "2 issues are worth a look" in screen
     assert max(screen.index("test_vat"), screen.index(STUB.text)) < screen.index("Step 1")
     assert f'ecos checkout "gerivdb/{night.plan}"' in screen
+    assert "<bdi>ecos/" in screen
     assert "15 min, $1.20" in screen
     assert "3 min, $0.30" in screen
     for_triager = read_first_screen(night, "tom")
@@ -52,7 +53,7 @@ def test_objection_of_a_model_leaves_the_answer_and_a_merged_plan_says_so():
 
     for login in ("anna", "rita"):
         screen = read_first_screen(night, login)
-        assert "This plan is merged." in screen
+        assert "This work is merged." in screen
         assert "Export" in screen
 
 
@@ -67,15 +68,14 @@ def test_answer_follows_the_checks_and_the_request():
     desk.settle()
     assert read_outlook(desk)["answer"] == "no"
     assert desk.list_stages()[0] == "checks-failed"
-    desk.end_checks()
+    desk.end_status(FIRST)
     desk.settle()
     assert read_outlook(desk)["answer"] == "stopped"
 
 
 @pytest.mark.long
 def test_required_review_is_an_obstacle_as_in_a_merge():
-    desk = MergeHarness()
-    desk.act(acts.RequireReview("anna", parse_issue_name(FIRST).repo))
+    desk = MergeHarness(store=build_store(required_approvals=1))
     desk.end_checks()
     assert read_outlook(desk)["answer"] == "no"
     desk.merge()

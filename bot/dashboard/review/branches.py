@@ -186,6 +186,8 @@ def _add_branch(row: PullRow, branch: BranchChanges) -> None:
     if row.head != branch.head:
         row.checks = CheckSummary()
     row.head = branch.head
+    row.branch = reveal_hidden_characters(branch.head_name)
+    row.base_branch = reveal_hidden_characters(branch.base_name)
     row.more_commits = branch.more_commits
     row.has_unread_push = False
     listed = {commit.sha for commit in branch.commits}

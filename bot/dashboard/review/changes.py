@@ -1,6 +1,7 @@
 """Fetches the commits, diffs and checks of pull requests from GitHub, and caches them. It checks no rights."""
 
 import asyncio
+import dataclasses
 import sys
 from collections.abc import Awaitable, Callable, Hashable
 from dataclasses import dataclass
@@ -65,6 +66,9 @@ class BranchChanges:
     more_commits: int
     """The number of commits that GitHub left out."""
     changes: FileChanges
+    head_name: str = ""
+    """The name of the branch, if these are the changes of a pull request."""
+    base_name: str = ""
 
     def find_commit(self, sha: str) -> ComparedCommit | None:
         return next((commit for commit in self.commits if commit.sha == sha), None)
@@ -93,7 +97,8 @@ class DiffFetcher:
         parts = self._parts
         version = pull, parts.state.heads.get(pull), parts.now() // HEAD_CACHE_MS
         ends = await self._get_or_fetch(version, partial(self._fetch_base_and_head, pull))
-        return await self.compare(pull.repo, ends.base.sha, ends.head.sha)
+        branch = await self.compare(pull.repo, ends.base.sha, ends.head.sha)
+        return dataclasses.replace(branch, head_name=ends.head.ref, base_name=ends.base.ref)
 
     async def compare(self, repo: RepoId, base: str, head: str) -> BranchChanges:
         """Fetch what the commit ``head`` has changed since it diverged from the commit ``base``."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from bot.dashboard.page import BotParts, Viewer
+from bot.dashboard.review.branches import MAX_FETCHED_PULLS
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
@@ -36,8 +37,6 @@ from bot.vocabulary import FOREVER, IssueId, ItemState, Permission, PinStage
 
 LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""
-MAX_PULLS_TO_LIST = 10
-"""With more pull requests, only the page of the merge asks GitHub for their warnings."""
 
 
 class MergeAnswer(StrEnum):
@@ -86,7 +85,7 @@ async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> M
     audience = viewer.audience
     app = audience.state.app
     pulls = find_open_pulls(item, audience)
-    if (app and app.is_accountless_scan) or len(pulls) > MAX_PULLS_TO_LIST:
+    if (app and app.is_accountless_scan) or len(pulls) > MAX_FETCHED_PULLS:
         return None
     for repo in sorted({pull.repo for pull in pulls}):
         if not await viewer.has_permission(Permission.WRITE, repo):

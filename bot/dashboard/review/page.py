@@ -67,7 +67,8 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         await _prepare_row(row, pull, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
-    _, remarking = await asyncio.gather(
+    listing, _, remarking = await asyncio.gather(
+        try_fetch_listing(plan, viewer, parts),
         add_branches(fetches, plan, viewer, request),
         describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
     )
@@ -76,9 +77,7 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         fit_proofs(row)
     review.verdicts = list_verdicts(rows)
     is_plan = plan in viewer.audience.work.masters
-    overview = await build_overview(
-        plan, review, await try_fetch_listing(plan, viewer, parts), viewer
-    )
+    overview = await build_overview(plan, review, listing, viewer)
     return {
         **to_plain(review),
         "overview": to_plain(overview),

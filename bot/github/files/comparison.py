@@ -21,11 +21,16 @@ class CommitId(GitHubShape):
     sha: str
 
 
+class _BranchTip(GitHubShape):
+    sha: str
+    ref: str = ""
+
+
 class PullCommitRange(GitHubShape):
     """The two commits between which a pull request has its changes."""
 
-    base: CommitId
-    head: CommitId
+    base: _BranchTip
+    head: _BranchTip
 
 
 class _GitAuthor(GitHubShape):
