@@ -79,7 +79,7 @@ def test_required_review_is_an_obstacle_as_in_a_merge():
     desk.end_checks()
     assert read_outlook(desk)["answer"] == "no"
     desk.merge()
-    assert desk.list_stages()[0] == "protected"
+    assert set(desk.list_stages()) == {"protected", "dependency"}
 
 
 @pytest.mark.long

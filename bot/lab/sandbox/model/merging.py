@@ -110,15 +110,23 @@ def check_merge_method(repo: Repository, method: str) -> None:
         raise Refusal(405, f"The method {method} is not allowed on this repository.")
 
 
+def lacks_approvals(store: Store, pull: Issue) -> bool:
+    """Tell whether a ruleset asks for more approvals than ``pull`` has."""
+    repo = store.repositories[pull.at.repo]
+    if not (pull.branch and pull.branch.into == repo.default_branch and has_rules(store, repo.id)):
+        return False
+    approvers = {
+        review.author for review in store.comments_on(pull.at) if review.verdict == "approved"
+    }
+    return len(approvers) < repo.required_approvals
+
+
 def check_pull_rule(store: Store, pull: Issue, method: str) -> None:
     """Raise Refusal(405) if a ruleset forbids ``method``, or asks for approvals that ``pull`` lacks."""
     repo = store.repositories[pull.at.repo]
     if not (pull.branch and pull.branch.into == repo.default_branch and has_rules(store, repo.id)):
         return
-    approvers = {
-        review.author for review in store.comments_on(pull.at) if review.verdict == "approved"
-    }
-    if method not in repo.rule_merge_methods or len(approvers) < repo.required_approvals:
+    if method not in repo.rule_merge_methods or lacks_approvals(store, pull):
         raise Refusal(405, "Repository rule violations found")
 
 
