@@ -29,7 +29,9 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     night.says("anna", night.pulls[API], "Is this rounded?")
 
     warnings = [row["words"] for row in read_outlook(night)["warnings"]]
-    assert warnings == [row.note for row in night.ask(ListMerge(night.plan)).warnings]
+    assert warnings == [
+        row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings
+    ]
     screen = read_first_screen(night)
     assert "read the 2 warnings first" in screen
     assert "2 issues are worth a look" in screen

@@ -252,7 +252,7 @@ def _awaits_checks(row: PullReview) -> bool:
 
 
 def _describe_caveat(caveat: MergeCaveat, audience: Audience) -> MergeNotice:
-    words = explain_caveat(caveat, audience, audience.state.policy.language)
+    words = explain_caveat(caveat, audience, audience.state.policy.language, in_review=True)
     return MergeNotice(name_item(caveat.item, audience), words)
 
 

@@ -8,7 +8,7 @@ from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.outlook import try_fetch_listing
-from bot.dashboard.review.overview import build_overview
+from bot.dashboard.review.overview import build_overview, find_named_item
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
 from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row
@@ -17,7 +17,6 @@ from bot.dashboard.translation import message
 from bot.features.checks.issue_review import list_verdicts
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import (
-    NamedItem,
     Review,
     UnchangedIssue,
 )
@@ -63,7 +62,7 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         review.plan_review = await fit_plan_review(review.plan_review, plan, viewer)
     fetches = []
     for row in rows:
-        pull = _find_item(row.item, viewer)
+        pull = find_named_item(row.item, viewer)
         await _prepare_row(row, pull, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
@@ -73,7 +72,7 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
     )
     for row in rows:
-        await add_stories(row, _find_item(row.item, viewer), viewer, parts)
+        await add_stories(row, find_named_item(row.item, viewer), viewer, parts)
         fit_proofs(row)
     review.verdicts = list_verdicts(rows)
     is_plan = plan in viewer.audience.work.masters
@@ -87,13 +86,8 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     }
 
 
-def _find_item(item: NamedItem, viewer: Viewer) -> IssueId:
-    owner, name = item.repository.split("/")
-    return viewer.find_item(owner, name, item.number)
-
-
 async def _add_question(issue: UnchangedIssue, viewer: Viewer) -> UnchangedRow:
-    question = await describe_open_question(viewer, _find_item(issue.item, viewer))
+    question = await describe_open_question(viewer, find_named_item(issue.item, viewer))
     return UnchangedRow(issue.item, reveal_hidden_characters(issue.agent_reason), question)
 
 

@@ -221,12 +221,16 @@ def explain_merging_alone(
     return TEXTS[language].omission(why=why, names=red, command=f"ecos drop '{name}'")
 
 
-def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language) -> str:
-    """Return the words that follow the name of the caveat's item."""
+def explain_caveat(
+    caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False
+) -> str:
+    """Return the words that follow the name of the caveat's item. A review needs no pointer to ``ecos plan``."""
     is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
     why = "unconfirmed" if is_unconfirmed else caveat.why.value
     return str(
-        TEXTS[language].concern(why=why, name=str(get_issue_ref(audience.state, caveat.item)))
+        TEXTS[language].concern(
+            why=why, name=str(get_issue_ref(audience.state, caveat.item)), in_review=in_review
+        )
     )
 
 
