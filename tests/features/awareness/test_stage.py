@@ -13,7 +13,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import Language, Permission
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.night_harness import NightHarness, Work, play_night
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.awareness.needs_harness import read_stage, view
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.pages_harness import locate
@@ -134,3 +134,28 @@ def test_plan_of_people_has_no_stage_even_while_a_runner_looks_for_work():
     harness.connect_runner()
     assert read_stage(harness) is None
     assert "0 of 1 done" in Visitor(harness, "anna").html(locate("masters", harness))
+
+
+@pytest.mark.long
+def test_plan_whose_issues_were_closed_by_hand_is_not_called_merged():
+    harness = JointHarness()
+    harness.does(acts.CloseIssue, "anna", harness.issue)
+    assert read_stage(harness) is None
+
+
+@pytest.mark.long
+def test_proposed_plan_leads_to_its_proposal_and_approve_leads_back():
+    harness = JointHarness()
+    harness.plan = harness.open("anna", API, "A diary", "- [ ] Store harvests\n- [ ] Draw a chart")
+    harness.says("anna", harness.plan, "/ecos track")
+    harness.says("anna", harness.plan, "/ecos split")
+    harness.wait(120_000)
+    assert read_stage(harness).condition == "proposed"
+    anna = Visitor(harness, "anna")
+    form = parse_form_fields(anna.html(read_stage(harness).next_path), "/actions/approve")
+
+    answer = anna.post(
+        "/actions/approve", **{key: form[key] for key in ("item", "draft", "version")}
+    )
+
+    assert answer.headers["location"] == locate("masters", harness)

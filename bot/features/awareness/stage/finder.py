@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable
 from bot.features.awareness.needs import find_proposals
 from bot.features.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
+from bot.features.merging.selection import find_parts
 from bot.features.runs.turn import Mover, Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
@@ -16,7 +17,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import is_agent_pull
-from bot.vocabulary import IssueId
+from bot.vocabulary import FOREVER, IssueId, ItemState
 from bot.work.endings import is_done
 from bot.work.landings import has_harmful_landing
 from bot.work.manual_steps import is_manual_step
@@ -141,14 +142,21 @@ class StageFinder:
         is_by_agents = 0 < counts.total <= 2 * attempted_count
         return self._build_merged_position(plan, counts) if is_by_agents else None
 
-    def _build_merged_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition:
+    def _build_merged_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition | None:
+        """Return the position of a plan whose issues are all done, or None if that took no merge."""
+        if not any(
+            part in LANDINGS.of(self._state)
+            or self.audience.get_item_state(part) is ItemState.MERGED
+            for part in find_parts(plan, self.audience, FOREVER)
+        ):
+            return None
         is_harmed = has_harmful_landing(plan, self._work)
         condition = PlanCondition.BRANCH_HARMED if is_harmed else PlanCondition.MERGED
         return PlanPosition(condition, counts)
 
     def _find_open_position(
         self, plan: IssueId, turns: Collection[Turn], counts: StageCounts
-    ) -> PlanPosition:
+    ) -> PlanPosition | None:
         proposal = self._find_proposal_position(plan, counts)
         if counts.done == counts.total:
             return proposal or self._build_merged_position(plan, counts)
