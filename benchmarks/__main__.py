@@ -70,7 +70,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
 }
 SIZES = {
     "run": replace(FULL, repetitions=1),
-    "review-page": replace(FULL, repetitions=3),
+    "review-page": replace(FULL, repetitions=1),
     "scan": replace(FULL, repetitions=3),
     "dashboard": replace(FULL, repetitions=1, items=100_000, seconds=25),
     "performance": replace(FULL, repetitions=1),

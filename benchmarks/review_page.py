@@ -17,8 +17,9 @@ from structlog.testing import capture_logs
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
+from bot.dashboard.web import Dashboard
 from tests.dashboard.night_harness import NightHarness, Work, play_night
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.runs.joint_harness import API, WEB
 
 LINES_PER_FILE = 200
@@ -75,8 +76,10 @@ def _measure_review(night: NightHarness) -> Measures:
     visitor = Visitor(night, "anna")
     visitor.get("/favicon.ico")  # The harness catches up with its log.
     peak_kb = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    measures = _measure_time("first_screen", partial(visitor.html, night.path))
-    measures |= _measure_time("reload", partial(visitor.html, night.path))
+    measures = _measure_time("first_page_of_process", partial(visitor.html, night.path))
+    # Another dashboard has empty caches, and shares only the compiled templates.
+    visitor = Visitor(night, "anna", Dashboard(SETTINGS, build_dashboard_parts(night), b"key"))
+    measures |= _measure_time("first_screen", partial(visitor.html, night.path))
     page = visitor.html(night.path)
     links = [*map(unescape, re.findall(r'href="([^"]*commit=\w+)" data-load', page))]
     measures |= _measure_time("all_diffs", lambda: [len(visitor.html(link)) for link in links])

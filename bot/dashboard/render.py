@@ -94,6 +94,7 @@ def get_template_environment(language: Language) -> Environment:
         trim_blocks=True,
         lstrip_blocks=True,
         auto_reload=False,
+        optimized=False,  # Folding constants takes a fifth of the time to compile, which a first visitor waits for.
         extensions=["jinja2.ext.i18n"],
     )
     translations = Translations(language)
