@@ -1,13 +1,12 @@
 """Decides who may read what the programs of a run wrote. That may quote all code that they were given."""
 
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.review.proofs import may_read_code
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.visibility import may_show_code
-from bot.vocabulary import IssueId, Permission, RepoId
+from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
 
 async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
@@ -15,7 +14,11 @@ async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> 
     if viewer.user == DASHBOARD_OPERATOR:
         return True
     for repo in _find_sources(issue, parts):
-        if repo not in viewer.sees or not await may_read_code(repo, viewer):
+        # The viewer's own state lacks a public repository that only hidden work links to.
+        repository = parts.state.repositories.get(repo)
+        if repository and repository.snapshot.visibility is Visibility.PUBLIC:
+            continue
+        if repo not in viewer.sees or not await viewer.has_permission(Permission.READ, repo):
             return False
     return True
 
