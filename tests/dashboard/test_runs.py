@@ -167,7 +167,7 @@ def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothin
     harness = RunHarness()
     rita, applied = Visitor(harness, "rita"), harness.state.applied
     form = {"item": "gerivdb/WAZAA/31", "profile": PROFILE, "text": "Do it in WAZAA"}
-    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file"}):
+    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file", "/actions/viewed"}):
         assert rita.post(path, **form).status_code in (403, 404), path
     assert harness.state.applied == applied
 

@@ -49,7 +49,10 @@ def _render_task(task: WriteTask, action: PostRemark, audience: Audience) -> Wri
     text = TEXTS[audience.language].remark(
         login=action.login,
         issue=issue and audience.render_item_link(issue),
-        place=commented,
+        path=commented and commented.path,
+        number=place and place.line,
+        on_base=place and place.on_base,
+        commit=place and place.commit[:7],
         lines=words.splitlines(),
     )
     is_wanted = words and audience.get_mute_end(action.item) is None
