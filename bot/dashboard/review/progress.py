@@ -115,6 +115,7 @@ async def handle_read(viewer: Viewer, request: Request) -> str:
 
 def _parse_item_and_hash(value: str, viewer: Viewer) -> tuple[IssueId, str]:
     path, _, digest = value.partition("@")
+    item = find_item_by_path(viewer, path)
     if not _HASH.fullmatch(digest):
         raise PageOutdated
-    return find_item_by_path(viewer, path), digest
+    return item, digest
