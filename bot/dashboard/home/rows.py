@@ -50,8 +50,8 @@ class ReviewRow:
     waits_for: list[NamedItem]
     """The first of the items that must be done or merged before it."""
     waits: int
-    unread: bool
-    """Whether it has dependencies that ecos cannot resolve."""
+    unread: int
+    """The number of its dependencies that ecos cannot resolve."""
     failing: bool
     approved: bool
     merge: MergeRow | None
