@@ -11,8 +11,8 @@ from pathlib import Path
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.remarks.lines import index_lines, place_remarks
 from bot.dashboard.translation import Translations
 from bot.system.local_time import to_local_time

@@ -95,6 +95,20 @@ def count_requests(harness):
     return sum(len(repair.requests) for repair in REPAIRS.of(harness.state).values())
 
 
+@pytest.mark.long
+def test_story_shows_the_remark_that_is_being_repaired_with_its_line():
+    night = play_night(WORKS[:1])
+    tab = Tab(night)
+    tab.remark_on_line(0, "1 + grams = 1", "Use kilos")
+    tab.press(SEND)
+    night.settle()
+    night.job()
+
+    story = tab.visitor.json(night.path)["pull_requests"][0]["issues"][0]["story"]
+    [request] = story["requests_in_repair"]
+    assert (request["by"], request["place"], request["text"]) == ("anna", "a.py:1", "Use kilos")
+
+
 def test_remarks_sent_by_a_double_click_make_one_repair_for_each_issue_and_one_comment_each(night):
     tab = Tab(night)
     tab.type(night.issues[0], "Explain\r\nwhy")

@@ -9,7 +9,7 @@ from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.runs.transcript import PAGE_BYTES
 from bot.dashboard.web import Dashboard
 from bot.features.runs import arguments as runs
-from bot.features.runs.transcripts.store import TranscriptLimits, TranscriptStore
+from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from bot.config.folder import get_agent_output_path
-from bot.features.runs.transcripts.store import TranscriptLimits, TranscriptStore
+from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.lab.runs.lab import shop
 from bot.vocabulary import IssueId, RepoName
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

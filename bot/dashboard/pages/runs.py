@@ -11,9 +11,9 @@ from bot.dashboard.actions import (
     is_profile_owner,
     list_profile_repositories,
 )
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.runs.access import may_read_transcript
 from bot.dashboard.runs.rows import (
     AttemptRow,

@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Request, Viewer
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.progress import ReadingProgress
 from bot.dashboard.review.rows import CommitRow, PullRow
 from bot.dashboard.submitting import find_item_by_path

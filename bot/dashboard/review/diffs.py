@@ -3,7 +3,6 @@
 It imports unidiff and Pygments only when it needs them, so that the bot starts without them.
 """
 
-import re
 from collections.abc import Iterator
 from functools import cache, lru_cache
 from hashlib import sha256
@@ -13,10 +12,10 @@ from threading import Lock
 from typing import TYPE_CHECKING
 
 from bot.bounded_cache import BoundedCache
+from bot.dashboard.hidden_characters import mark_hidden_characters, reveal_hidden_characters
 from bot.dashboard.review.diff_data import DiffLine, FileDiff, LineKind, Omission
 from bot.dashboard.review.word_changes import mark_changed_words
 from bot.github.files.comparison import ChangedFile
-from bot.text.bot_address import is_hidden_character
 
 if TYPE_CHECKING:
     from pygments.lexer import Lexer
@@ -28,7 +27,6 @@ MAX_LINE_LENGTH = 1_000
 MAX_HIGHLIGHTED_LINE_LENGTH = 200
 """Each line is highlighted alone, and only if it is short: a lexer can take very long for a crafted text."""
 
-_UNUSUAL_CHARACTER = re.compile(r"([^\t\n -~])")
 _LINE_KINDS: dict[str, LineKind] = {"+": "added", "-": "removed", " ": "context"}
 _TOKEN_STYLES = (
     ("Token.Comment", "comment"),
@@ -75,11 +73,6 @@ def describe_file(file: ChangedFile, max_lines: int = MAX_LINES_PER_FILE) -> Fil
         omitted=omitted,
         has_more_lines=has_more_lines,
     )
-
-
-def reveal_hidden_characters(text: str) -> str:
-    """Replace each character that is invisible or changes the direction of text by its code, such as ``<U+202E>``."""
-    return "".join(part for _, part in _mark_hidden_characters("", text.replace("\r\n", "\n")))
 
 
 def _read_patch(file: ChangedFile, max_lines: int) -> tuple[DiffLine, ...]:
@@ -130,7 +123,7 @@ def _describe_line(
     new: int | None = None,
 ) -> DiffLine:
     styled = _highlight_line(text[:MAX_LINE_LENGTH], lexer)
-    parts = [part for style, piece in styled for part in _mark_hidden_characters(style, piece)]
+    parts = [part for style, piece in styled for part in mark_hidden_characters(style, piece)]
     is_cut = len(text) > MAX_LINE_LENGTH or len(parts) > MAX_PARTS_PER_LINE
     return DiffLine(
         kind=kind, old=old, new=new, parts=tuple(parts[:MAX_PARTS_PER_LINE]), cut=is_cut
@@ -157,18 +150,6 @@ def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
 @cache
 def _choose_style(token: tuple[str, ...]) -> str:
     return next((style for prefix, style in _TOKEN_STYLES if str(token).startswith(prefix)), "")
-
-
-def _mark_hidden_characters(style: str, text: str) -> Iterator[tuple[str, str]]:
-    """Split ``text`` at its hidden characters, which get the style ``hidden``."""
-    start = 0
-    for match in _UNUSUAL_CHARACTER.finditer(text):
-        if is_hidden_character(match[0]) or match[0] == "\r":  # Some languages end a line there.
-            yield style, text[start : match.start()]
-            yield "hidden", f"<U+{ord(match[0]):04X}>"
-            start = match.end()
-    if text[start:]:
-        yield style, text[start:]
 
 
 @lru_cache(maxsize=256)

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable
 
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Viewer
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.rows import PullRow
 from bot.features.runs.plan_review.report import PlanReviewReport
 from bot.features.runs.verdicts.wording import Remark

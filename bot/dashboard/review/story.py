@@ -2,8 +2,8 @@
 
 from urllib.parse import quote
 
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.rows import IssueRow, PullRow
 from bot.dashboard.review.story_data import CriterionRow, QuestionRow, RequestRow, Story
 from bot.dashboard.runs.access import may_read_all_code, may_read_transcript

@@ -4,15 +4,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO, Literal
 
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Forbidden, NotFound, Page, PageData, Request, Viewer
 from bot.dashboard.paging import parse_page_number
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.runs.access import may_read_transcript
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
-from bot.features.runs.transcripts.store import AttemptTranscript, TranscriptStore
+from bot.features.runs.service.transcript_store import AttemptTranscript, TranscriptStore
 from bot.record.plain import to_plain
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.text.secrets import SecretScanner

@@ -6,8 +6,8 @@ from functools import partial
 from bot.api.caller import Caller
 from bot.api.comments import is_worth_reading
 from bot.bounded_cache import BoundedCache
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts
-from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.review.remarks.rows import RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark
 from bot.dashboard.starting.offers import act_as_operator

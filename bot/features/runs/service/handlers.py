@@ -44,12 +44,12 @@ from bot.features.runs.service.readings import ReadingService
 from bot.features.runs.service.reports import Report, ReportStore
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.runs.service.starting import AttemptStarter, build_question_texts
+from bot.features.runs.service.transcript_chunks import receive_chunk
 from bot.features.runs.service.units import (
     compute_remaining,
     convert_dollars_to_cost,
     convert_limits_to_settings,
 )
-from bot.features.runs.transcripts.receiving import receive_chunk
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.progress import ProgressCache
 from bot.frozen import replace

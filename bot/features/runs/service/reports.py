@@ -7,7 +7,7 @@ from pathlib import Path
 
 from bot.bounded_cache import BoundedCache
 from bot.features.runs.service.saved_outputs import SavedOutputs
-from bot.features.runs.transcripts.store import TranscriptLimits, TranscriptStore
+from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.frozen import dataclass
 from bot.record.payload import Payload, TextsErased
 from bot.record.text import CREW_COMMENT_ID

@@ -4,7 +4,7 @@ import structlog
 
 from bot.api.caller import Caller
 from bot.features.runs.arguments import AppendTranscript
-from bot.features.runs.transcripts.store import AttemptTranscript, TranscriptStore
+from bot.features.runs.service.transcript_store import AttemptTranscript, TranscriptStore
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
 from bot.vocabulary import Index
 

@@ -1,14 +1,15 @@
 """Keeps the transcript of each attempt in a private file, within limits of size and age."""
 
+import json
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import msgspec
 import structlog
 
 from bot.features.runs.arguments import AppendTranscript
+from bot.record.plain import from_plain, to_plain
 from bot.record.text import Place
 from bot.system.files import remove_tree, replace_file
 from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
@@ -89,7 +90,7 @@ class TranscriptStore:
         transcript.next_chunk = chunk.number + 1
         transcript.written = now
         temporary = self._get_folder(transcript) / "record.new"
-        write_private_file(temporary, msgspec.json.encode(transcript).decode())
+        write_private_file(temporary, json.dumps(to_plain(transcript)))
         replace_file(temporary, temporary.with_name(_RECORD_FILE))
 
     def erase(self, place: Place) -> None:
@@ -133,8 +134,8 @@ class TranscriptStore:
 
 
 def _read_record(folder: Path) -> AttemptTranscript | None:
-    with suppress(OSError, msgspec.DecodeError):
-        return msgspec.json.decode((folder / _RECORD_FILE).read_bytes(), type=AttemptTranscript)
+    with suppress(OSError, ValueError):
+        return from_plain(AttemptTranscript, json.loads((folder / _RECORD_FILE).read_bytes()))
     return None
 
 

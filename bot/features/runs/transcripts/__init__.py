@@ -1,1 +1,0 @@
-"""The transcripts of attempts, which runners send and the dashboard shows. They never enter the log."""
