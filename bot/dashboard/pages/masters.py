@@ -76,7 +76,7 @@ async def show_plan(viewer: Viewer, request: Request) -> PageData:
         data = data | {"buttons": buttons}
     card = StageCard() if as_of else await build_stage_card(viewer, request.parts, item)
     base_tests = list_base_test_notices(viewer, request.parts) if card.stage else []
-    data = data | to_plain(card) | {"base_tests": to_plain(base_tests)}
+    data = {**data, **to_plain(card), "base_tests": to_plain(base_tests)}
     start = (
         max(
             viewer.audience.state.items[item].created_at,
