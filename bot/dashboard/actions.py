@@ -14,10 +14,8 @@ from bot.dashboard.page import (
     FormNotice,
     FormPage,
     NotFound,
-    PageData,
     Request,
     Viewer,
-    format_iso_time,
 )
 from bot.dashboard.plan_closing import handle_plan_closing
 from bot.dashboard.proposals import forms as draft_forms
@@ -68,24 +66,6 @@ _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
     "A proposal appears only if a language model finds other work."
 )
-
-
-async def describe_open_question(viewer: Viewer, item: IssueId) -> PageData | None:
-    """Return the data about the open question of ``item`` for the template macro ``answer``, or None if it has none."""
-    if (pending := find_open_question(item, viewer.audience.state)) is None:
-        return None
-    may_answer = await viewer.has_permission(Permission.TRIAGE, item.repo)
-    return {
-        "item": viewer.describe_item(item),
-        "target": format_item_path(viewer, item),
-        "by": str(pending.by),
-        "text": viewer.audience.words(pending.text) or "",
-        "at": format_iso_time(pending.at),
-        "not_planned": pending.not_planned,
-        "needs_no_change": pending.unchanged_in is not None,
-        "version": pending.text if may_answer else None,
-        "longest": MAX_ANSWER_LENGTH,
-    }
 
 
 def list_profile_repositories(agent: Agent, parts: BotParts) -> list[RepoId]:

@@ -4,7 +4,6 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from bot.dashboard.actions import describe_open_question
 from bot.dashboard.home.rows import (
     FoundNeeds,
     Group,
@@ -18,6 +17,7 @@ from bot.dashboard.home.rows import (
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.pages.runs import build_run_rows, list_paused_profiles
 from bot.dashboard.plan import PlanPresenter
+from bot.dashboard.questions import describe_open_question
 from bot.dashboard.signals import (
     build_draft_row,
     build_entry_row,

@@ -7,13 +7,13 @@ from collections.abc import Iterable
 
 from bot.dashboard.actions import (
     can_see_profile,
-    describe_open_question,
     is_profile_owner,
     list_profile_repositories,
 )
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
+from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.access import may_read_transcript
 from bot.dashboard.runs.rows import (
     AttemptRow,

@@ -2,10 +2,10 @@
 
 import asyncio
 
-from bot.dashboard.actions import describe_open_question
 from bot.dashboard.cache import PageCache
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
+from bot.dashboard.questions import describe_open_question
 from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import build_overview, find_named_item
