@@ -143,7 +143,7 @@ async def test_printed_commands_pass_with_the_link_and_nothing_can_be_committed(
             for name, pull in (("api", LIBRARY_PULL), ("web", APP_PULL)):
                 run_git_command(folder / name, "add", "--all")
                 assert run_git_command(folder / name, "status", "--porcelain") == ""
-                await plan.push(name, {"NEWS": message}, plan.get_branch(pull).ref)
+                await plan.push(name, {"NEWS": message}, plan.get_branch(pull).ref.name)
             await asyncio.to_thread(
                 kit.run, tmp_path, "sh", "-ec", "\n".join(result["web"]["try_with"])
             )
