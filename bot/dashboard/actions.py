@@ -22,6 +22,7 @@ from bot.dashboard.proposals import forms as draft_forms
 from bot.dashboard.review.dropping import handle_drop
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
 from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
+from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
@@ -54,43 +55,16 @@ from bot.record.policy import Agent
 from bot.record.text import Span, Text
 from bot.state.feature_tables.agents import (
     find_agent_by_name,
-    find_agent_repositories,
-    find_consenting_user,
 )
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId, Permission, RepoId, TextId
+from bot.vocabulary import IssueId, Permission, TextId
 
 _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
     "A proposal appears only if a language model finds other work."
 )
-
-
-def list_profile_repositories(agent: Agent, parts: BotParts) -> list[RepoId]:
-    """Return the repositories in which the profile ``agent`` may work, and in which ecos is installed."""
-    repositories = parts.state.repositories
-    return sorted(
-        repo
-        for repo in find_agent_repositories(agent, parts.state)
-        if repositories[repo].installation is not None
-    )
-
-
-def can_see_profile(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
-    """Return whether the viewer may see the profile, which requires seeing every repository in which it may work.
-
-    A profile's usage and pauses reveal something about each of those repositories.
-    """
-    repos = list_profile_repositories(agent, parts)
-    return bool(repos) and viewer.sees.issuperset(repos)
-
-
-def is_profile_owner(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
-    """Return whether the viewer is an operator, or the person for whom the agent acts."""
-    owner = find_consenting_user(agent, parts.state)
-    return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))
 
 
 async def _submit_or_raise(

@@ -210,3 +210,9 @@ def format_iso_time(instant: int | None) -> str | None:
     give None.
     """
     return f"{datetime.fromtimestamp(instant // 1000, UTC):%Y-%m-%dT%H:%M:%SZ}" if instant else None
+
+
+def can_read_all_repositories(viewer: Viewer, parts: BotParts) -> bool:
+    """Tell whether the viewer sees every repository, or would if none were out of reach."""
+    would_see = viewer.audience.state.include_unreachable_repos().repositories
+    return all(repo in would_see for repo in parts.state.repositories)

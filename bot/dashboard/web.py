@@ -49,7 +49,6 @@ from bot.dashboard.pages import (
     operations,
     plan_files,
     related,
-    runs,
     search,
 )
 from bot.dashboard.prefix import add_prefix, remove_prefix, start_session
@@ -68,6 +67,7 @@ from bot.dashboard.review import page as review
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE
 from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
 from bot.dashboard.review.remarks.unsent import BOX_PREFIX, join_typed_remarks
+from bot.dashboard.runs import pages as run_pages
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
 from bot.dashboard.starting import preflight
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
@@ -122,7 +122,7 @@ def list_all_pages() -> tuple[Page, ...]:
         *related.PAGES,
         *review.PAGES,
         *search.PAGES,
-        *runs.PAGES,
+        *run_pages.PAGES,
     )
 
 

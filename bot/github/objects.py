@@ -47,6 +47,9 @@ deleted one.
 """
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
+replace_fields = msgspec.structs.replace
+"""Copies a :class:`GitHubShape` with other values in some fields."""
+
 
 class GitHubShape(msgspec.Struct, gc=False):
     """The base class of the structs that are parsed from GitHub's JSON. JSON has no reference cycles, so they

@@ -22,7 +22,8 @@ from bot.dashboard import actions, plan, viewers
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.graphs.ecosystem import DependencyMap
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
-from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, masters, runs, search
+from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, masters, search
+from bot.dashboard.runs import pages as runs
 from bot.dashboard.visible_state import filter_visible_state
 from bot.dashboard.web import Dashboard, list_all_pages
 from bot.errors import UserMistake

@@ -1,8 +1,7 @@
 """Counts what ecos could not do, so that an operator need not look for it."""
 
 from bot.dashboard.home.rows import Failures
-from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.pages.deliveries import can_read_all_repositories
+from bot.dashboard.page import BotParts, Viewer, can_read_all_repositories
 
 MIN_FAILED_ATTEMPTS = 3
 """A write with fewer attempts will probably succeed by itself."""

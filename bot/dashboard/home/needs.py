@@ -15,9 +15,9 @@ from bot.dashboard.home.rows import (
     Row,
 )
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
-from bot.dashboard.pages.runs import build_run_rows, list_paused_profiles
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
+from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
 from bot.dashboard.signals import (
     build_draft_row,
     build_entry_row,

@@ -10,7 +10,16 @@ from itertools import islice
 from typing import Any
 from urllib.parse import quote
 
-from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.page import (
+    BotParts,
+    NotFound,
+    Page,
+    PageData,
+    Request,
+    Viewer,
+    can_read_all_repositories,
+    format_iso_time,
+)
 from bot.dashboard.paging import ROWS_PER_PAGE, paginate, parse_page_number
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
@@ -28,12 +37,6 @@ MAX_SCANNED_ENTRIES = 1_000
 """The most log entries that are searched for one page of the list."""
 MAX_LINES_PER_ENTRY = 100
 """The most lines that are shown of one log entry."""
-
-
-def can_read_all_repositories(viewer: Viewer, parts: BotParts) -> bool:
-    """Tell whether the viewer sees every repository, or would if none were out of reach."""
-    would_see = viewer.audience.state.include_unreachable_repos().repositories
-    return all(repo in would_see for repo in parts.state.repositories)
 
 
 def may_open_cause(cause: str, viewer: Viewer, parts: BotParts) -> bool:

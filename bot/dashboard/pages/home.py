@@ -16,7 +16,7 @@ from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, summa
 from bot.dashboard.home.rows import ClaimRow, Group, HomeActions, Overview
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages.agents import build_claim_row
-from bot.dashboard.pages.runs import list_paused_profiles, list_running_agents
+from bot.dashboard.runs.pages import list_paused_profiles, list_running_agents
 from bot.dashboard.signals import (
     build_entry_row,
     build_signal_row,

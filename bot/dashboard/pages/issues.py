@@ -1,8 +1,8 @@
 """The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
 
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
-from bot.dashboard.pages.runs import describe_run
 from bot.dashboard.questions import describe_open_question
+from bot.dashboard.runs.pages import describe_run
 from bot.dashboard.starting.offers import (
     act_as_operator,
     list_issues_to_request,

@@ -9,10 +9,17 @@ from dataclasses import asdict
 from typing import Any
 
 from bot import __version__
-from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.page import (
+    BotParts,
+    Page,
+    PageData,
+    Request,
+    Viewer,
+    can_read_all_repositories,
+    format_iso_time,
+)
 from bot.dashboard.pages.deliveries import (
     build_delivery_url,
-    can_read_all_repositories,
     may_open_cause,
 )
 from bot.dashboard.paging import ROWS_PER_PAGE, paginate

@@ -9,8 +9,6 @@ from functools import partial
 from hashlib import sha256
 from typing import Any, TypeVar, cast
 
-from msgspec.structs import replace
-
 from bot.bounded_cache import BoundedCache
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.folding import AttributeRule, has_generated_header, parse_attribute_rules
@@ -29,6 +27,7 @@ from bot.github.files.comparison import (
     read_pull_commit_range,
 )
 from bot.github.files.contents import build_contents_call, read_contents
+from bot.github.objects import replace_fields
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.vocabulary import InstallationId, IssueId, RepoId, RepoName
@@ -195,7 +194,9 @@ def _limit_patches(files: tuple[ChangedFile, ...]) -> tuple[ChangedFile, ...]:
     total_bytes = 0
     for file in sorted(files, key=lambda file: len(file.patch or "")):
         total_bytes += sys.getsizeof(file.patch)
-        kept[file.filename] = file if total_bytes <= MAX_PATCH_BYTES else replace(file, patch="")
+        kept[file.filename] = (
+            file if total_bytes <= MAX_PATCH_BYTES else replace_fields(file, patch="")
+        )
     return tuple(kept[file.filename] for file in files)
 
 

@@ -2,11 +2,10 @@
 
 import re
 
-from msgspec.structs import replace
-
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges, identify_change
 from bot.errors import Outage
 from bot.github.files.comparison import ChangedFile
+from bot.github.objects import replace_fields
 
 _HUNK_POSITION = re.compile(r"^@@ -(\S+) \+(\S+) @@", re.MULTILINE)
 _OPPOSITE_STATUS = {"added": "removed", "removed": "added"}
@@ -88,7 +87,7 @@ def _reverse_change(file: ChangedFile) -> ChangedFile:
     if patch:
         patch = re.sub(r"(?m)^[+-]", lambda sign: "-" if sign[0] == "+" else "+", patch)
         patch = _HUNK_POSITION.sub(r"@@ -\2 +\1 @@", patch)
-    return replace(
+    return replace_fields(
         file,
         filename=file.previous_filename or file.filename,
         previous_filename=file.previous_filename and file.filename,

@@ -1,1 +1,1 @@
-"""What several pages show of an agent run: its rows, its time and cost, and its transcript."""
+"""The pages of agent runs, and what other pages show of a run: its rows, its time and cost, and its transcript."""

@@ -1,7 +1,9 @@
-"""Decides who may read what the programs of a run wrote. That may quote all code that they were given."""
+"""Decides who may see a profile, and who may read a run's output, which may quote all code that the run was given."""
 
 from bot.dashboard.page import BotParts, Viewer
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.record.policy import Agent
+from bot.state.feature_tables.agents import find_agent_repositories, find_consenting_user
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.pull_tests import find_commit_result
@@ -47,3 +49,28 @@ def _find_sources(issue: IssueId, parts: BotParts) -> set[RepoId]:
             repo for repo in state.repositories if may_show_code(state, repo, issue.repo)
         )
     return sources
+
+
+def list_profile_repositories(agent: Agent, parts: BotParts) -> list[RepoId]:
+    """Return the repositories in which the profile ``agent`` may work, and in which ecos is installed."""
+    repositories = parts.state.repositories
+    return sorted(
+        repo
+        for repo in find_agent_repositories(agent, parts.state)
+        if repositories[repo].installation is not None
+    )
+
+
+def can_see_profile(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
+    """Return whether the viewer may see the profile, which requires seeing every repository in which it may work.
+
+    A profile's usage and pauses reveal something about each of those repositories.
+    """
+    repos = list_profile_repositories(agent, parts)
+    return bool(repos) and viewer.sees.issuperset(repos)
+
+
+def is_profile_owner(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
+    """Return whether the viewer is an operator, or the person for whom the agent acts."""
+    owner = find_consenting_user(agent, parts.state)
+    return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))

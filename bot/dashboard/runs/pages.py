@@ -5,16 +5,16 @@ The cost is for those who may write in the issue's repository. ``runs/access.py`
 
 from collections.abc import Iterable
 
-from bot.dashboard.actions import (
-    can_see_profile,
-    is_profile_owner,
-    list_profile_repositories,
-)
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
 from bot.dashboard.questions import describe_open_question
-from bot.dashboard.runs.access import may_read_transcript
+from bot.dashboard.runs.access import (
+    can_see_profile,
+    is_profile_owner,
+    list_profile_repositories,
+    may_read_transcript,
+)
 from bot.dashboard.runs.rows import (
     AttemptRow,
     DailyUsageRow,
