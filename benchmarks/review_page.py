@@ -17,6 +17,7 @@ from structlog.testing import capture_logs
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
+from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.web import Dashboard
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
@@ -75,8 +76,10 @@ def _measure_time(name: str, work: Callable[[], object]) -> Measures:
 def _measure_review(night: NightHarness) -> Measures:
     visitor = Visitor(night, "anna")
     visitor.get("/favicon.ico")  # The harness catches up with its log.
+    warmer = CacheWarmer(SETTINGS, visitor.dashboard.parts)
+    measures = _measure_time("work_ahead", lambda: night.run(warmer.prepare_review()))
     peak_kb = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    measures = _measure_time("first_page_of_process", partial(visitor.html, night.path))
+    measures |= _measure_time("first_page_of_process", partial(visitor.html, night.path))
     # Another dashboard has empty caches, and shares only the compiled templates.
     visitor = Visitor(night, "anna", Dashboard(SETTINGS, build_dashboard_parts(night), b"key"))
     measures |= _measure_time("first_screen", partial(visitor.html, night.path))

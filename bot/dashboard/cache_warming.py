@@ -1,8 +1,7 @@
-"""In a very large installation, prepares the home page, the search and "as of" before anybody asks for them."""
+"""Prepares pages before anybody asks: the review, and in a very large installation Home, the search and "as of"."""
 
 import asyncio
 from dataclasses import replace
-from functools import cache
 
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts, Request
@@ -11,6 +10,7 @@ from bot.dashboard.past_states import PastStates
 from bot.dashboard.render import get_template_environment
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.viewers import ViewerFactory
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.reachability import is_importing
 from bot.vocabulary import Language
 
@@ -20,6 +20,7 @@ WARMING_INTERVAL_SECONDS = 2.5
 """The pause between two requests for the home page. With the time to compute it, that is less than a result may lag."""
 MAX_UNCACHED_TITLES = 2_000
 """Up to this many new titles are left for the next search to read."""
+_REVIEW_TEMPLATES = ("review/", "base.html", "macros.html", "actions.html")
 
 
 class CacheWarmer:
@@ -29,6 +30,7 @@ class CacheWarmer:
         self._parts = parts
         self._item_count_at_last_search = -MAX_UNCACHED_TITLES
         self._viewers = ViewerFactory(replace(settings, open=AnonymousAccess.EVERYTHING), parts)
+        self._is_review_prepared = False
         self.fault: str | None = None
 
     async def run(self) -> None:
@@ -41,8 +43,16 @@ class CacheWarmer:
                     await self.warm_caches()
                 self.fault = None
                 await asyncio.sleep(WARMING_INTERVAL_SECONDS)
+                await self.prepare_review()  # After the pause, so that the start is not slowed.
         finally:
             await past.close()
+
+    async def prepare_review(self) -> None:
+        """Compile the templates of the review, once an agent has delivered something."""
+        state = self._parts.state
+        if not self._is_review_prepared and RUNNER_DELIVERIES.of(state):
+            await run_in_thread(_compile_templates, state.policy.language, _REVIEW_TEMPLATES)
+            self._is_review_prepared = True
 
     async def warm_caches(self) -> None:
         """Compute the home page, compile the templates, and run a search if there are many new titles."""
@@ -55,9 +65,8 @@ class CacheWarmer:
             await search.show_search(viewer, Request(parts, {}, {"q": "ecos"}))
 
 
-@cache
-def _compile_templates(language: Language) -> None:
-    """Compile all templates. Otherwise the first visit of each page does that, on the event loop."""
+def _compile_templates(language: Language, prefixes: tuple[str, ...] = ("",)) -> None:
+    """Compile the templates with these prefixes. Otherwise the first visit of a page does that, on the event loop."""
     environment = get_template_environment(language)
-    for name in environment.list_templates():
+    for name in environment.list_templates(filter_func=lambda name: name.startswith(prefixes)):
         environment.get_template(name)

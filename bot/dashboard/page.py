@@ -203,6 +203,8 @@ class Page:
     """Whether an open page is refreshed. If not, it does not change while somebody reads it."""
     live_while: Callable[[PageData], bool] = lambda _: True
     """Tells from its data whether a live page is still refreshed. Once it is not, the browser loads it a last time."""
+    news: Callable[[Viewer, Request], Awaitable[str]] | None = None
+    """Computes the events for a page that is not live, whose own script says that there is something new."""
 
 
 def format_iso_time(instant: int | None) -> str | None:

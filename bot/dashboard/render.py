@@ -11,6 +11,7 @@ from pathlib import Path
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
+from bot.dashboard.code_spans import split_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.review.remarks.lines import index_lines, place_remarks
@@ -102,6 +103,7 @@ def get_template_environment(language: Language) -> Environment:
     environment.policies["ext.i18n.trimmed"] = True
     environment.globals.update(asset=_build_asset_url, key=_build_element_id)
     environment.globals.update(index_lines=index_lines, place_remarks=place_remarks)
+    environment.globals.update(split_code_spans=split_code_spans)
     environment.filters["revealed"] = reveal_hidden_characters
     environment.filters["translated"] = translations.gettext
     environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))

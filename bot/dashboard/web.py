@@ -214,7 +214,7 @@ class Dashboard:
             fetch_version = partial(self._compute_page_version, http)
             return (
                 LiveUpdateResponse(self.live, fetch_version, http.scope)
-                if is_live
+                if is_live or page.news
                 else Response(status_code=204)
             )
         read_at = self.parts.now()
@@ -304,7 +304,12 @@ class Dashboard:
             await asyncio.sleep(0)
 
     async def _compute_page_version(self, http: Http) -> str:
-        return compute_data_version(*await self._compute_page_data(http))
+        page, request = self._authorize_request(http)
+        if page.news is None:
+            return compute_data_version(*await self._compute_page_data(http))
+        session = self.cookies.read_session(http)
+        viewer, _ = await self.viewers.build_viewer(session.user if session else None)
+        return await page.news(viewer, request)
 
     async def _handle_post(self, http: Http) -> Response:
         """Check the sign-in and the CSRF token, then sign out or run the form's action, and redirect."""

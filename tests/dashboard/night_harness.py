@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field, replace
 
 from bot.features.runs import arguments as runs
+from bot.features.runs.pin_arguments import PassedTests
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import (
@@ -63,7 +64,7 @@ class NightHarness(PlanHarness):
         self.works[issue] = work
         return issue
 
-    def do_next_issue(self):
+    def do_next_issue(self, siblings=()):
         job = self.job()
         work = self.works[get_short_item_name(job)]
         begin_review(self, job, seconds=300, dollars=0.4)
@@ -72,9 +73,12 @@ class NightHarness(PlanHarness):
         criteria = list_criteria(work.title, work.body)
         answers = tuple(CriterionAnswer(text, CriterionStatus.MET) for text in criteria)
         review = ModelReview(PROFILE, None, answers, work.findings, seconds=60, dollars=0.1)
+        branch = self.world.store.issues[pull].branch
+        passed = PassedTests(commit=branch.head, base=branch.base, siblings=siblings)
         pushed = runs.PushedWork(
             branch=job.joint.branch,
-            commit=self.world.store.issues[pull].branch.head,
+            commit=branch.head,
+            passed=passed if siblings else None,
             summary=work.summary,
             tests=("make test",),
             proof=CommitProof(work.check, "41 passed in 0.52s", review),

@@ -46,6 +46,14 @@ await page.locator("textarea:visible").last().focus();
 await page.keyboard.type("jkv");
 assert.equal(await page.evaluate(() => document.activeElement.value), "jkv");
 
+const news = page.getByText("New commits have arrived.");
+assert.equal(await news.isVisible(), false);
+await page.route(address, (route) => route.fulfill({ contentType: "text/event-stream", body: "data: abc\n\n" }));
+await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+await news.waitFor();
+assert.equal(await page.evaluate(() => document.activeElement.value), "jkv");
+if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/news.png`, caret: "initial" });
+
 const plain = await open({ javaScriptEnabled: false });
 await plain.getByRole("link", { name: "Show the changes" }).first().click();
 await plain.getByRole("button", { name: "Viewed pay.py", pressed: true }).click();

@@ -1,14 +1,21 @@
 """The first screen of a review says whether one can merge, and a merge then does as it said."""
 
+from dataclasses import replace
+
 import pytest
 
+from bot.dashboard.cache_warming import CacheWarmer
+from bot.dashboard.render import get_template_environment
 from bot.features.merging.arguments import ListMerge
+from bot.features.runs import pin_arguments as pins
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.vocabulary import PinKind
 from tests.dashboard.night_harness import STUB, WEAKENED, NightHarness, Work, list_works, play_night
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import SETTINGS, Visitor
 from tests.features.merging.desk import FIRST, MergeHarness, build_store
 from tests.features.runs.joint_harness import API, WEB
+from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
 
@@ -128,5 +135,77 @@ def test_answer_without_github_keeps_the_known_warnings_and_says_that_there_may_
     night = play_night([Work("Tax", check=WEAKENED)])
     night.world.faults = FaultPlan((Rule(Status(502), "GET", ".*/pulls/", times=99),))
     screen = read_first_screen(night)
-    assert "read the warning first" in screen
+    assert "read the 2 warnings first" in screen
     assert "may have more warnings" in screen
+
+
+@pytest.mark.long
+def test_required_review_of_only_a_dependent_is_an_obstacle_as_in_a_merge():
+    store = build_store()
+    protected = {
+        key: replace(repo, required_approvals=1)
+        for key, repo in store.repositories.items()
+        if repo.name == "WAZAA"
+    }
+    desk = MergeHarness(store=replace(store, repositories=store.repositories.update(protected)))
+    desk.end_checks()
+    answer = read_outlook(desk)["answer"]
+    desk.merge()
+    assert (answer, desk.list_stages()[-1]) == ("no", "protected")
+
+
+@pytest.mark.long
+def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete():
+    desk = MergeHarness(polls=True)
+    assert read_outlook(desk)["answer"] == "yes"
+    desk.do(acts.Push, FIRST, {"a.py": "2"})
+    assert read_outlook(desk)["answer"] == "incomplete"
+
+
+def test_head_whose_diff_github_did_not_give_does_not_count_as_reviewed():
+    night = play_night([Work("Tax")])
+    night.world.faults = FaultPlan((Rule(Status(404), "GET", ".*/compare/", times=99),))
+    screen = read_first_screen(night)
+    assert "is shown without its diff" in screen
+    assert '?reviewed="' in screen
+    merge_page = night.path.replace("/review/", "/merge/")
+    assert Visitor(night, "anna").json(f"{merge_page}?reviewed=")["unreviewed"]
+
+
+@pytest.mark.long
+def test_first_review_finds_its_templates_compiled():
+    night = play_night([Work("Tax")])
+    anna = Visitor(night, "anna")
+    compiled = get_template_environment(night.state.policy.language).cache
+    compiled.clear()
+    night.run(CacheWarmer(SETTINGS, anna.dashboard.parts).prepare_review())
+    prepared = set(compiled)
+    anna.html(night.path)
+    assert set(compiled) == prepared
+
+
+@pytest.mark.long
+def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
+    night = play_night([Work("Store")])
+    night.issues.append(
+        night.open_issue(Work("Draw", WEB, body=f"Depends on gerivdb/{night.issue}"))
+    )
+    library = night.id(night.pulls[API])
+    package = pins.PinnedPackage("uv", "shop-api", PinKind.COMMIT)
+    target = night.state.heads[library]
+    night.do_next_issue((pins.SiblingCommit(library.repo, target, package, (library.number,)),))
+    steps = read_first_screen(night).partition("What Merge will do")[2]
+    assert "shop-api" in steps
+    assert "Moved pins" not in steps
+
+    night.says("anna", night.plan, "/ecos merge")
+    night.settle()
+    app = parse_issue_name(night.pulls[WEB])
+    head = night.state.heads[night.id(night.pulls[WEB])]
+    night.act(acts.Push("anna", app.repo, app.number, {"uv.lock": target}))
+    branch = night.world.store.issues[night.id(night.pulls[WEB])].branch
+    passed = pins.PassedTests(commit=branch.head, base=branch.base)
+    moved = (pins.PinTarget("shop-api", "1.1.0"),)
+    assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], head, passed, moved))
+    night.wait(1_000)
+    assert "<bdi>shop-api</bdi></code> → <code>1.1.0</code>" in read_first_screen(night)

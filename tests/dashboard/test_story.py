@@ -109,3 +109,28 @@ def test_request_stands_with_its_own_issue_and_loses_its_words_with_its_comment(
     night.settle()
 
     assert read_issue(night, 1)["deliveries"][1]["requests"][0]["text"] is None
+
+
+def test_description_shows_code_as_code_and_says_that_it_was_edited_after_the_work():
+    night = play_night([Work("Sum")])
+    anna = Visitor(night, "anna")
+    assert "edited since" not in anna.html(night.path)
+    body = f"Part of gerivdb/{night.plan}\n\nCall `a<b` or ``c`d``.\nOne ` stays.\n```js\n`e`\n```"
+    night.act(acts.EditIssue("anna", WAZAA, night.id(night.issue).number, body=body))
+    night.settle()
+
+    page = anna.html(night.path)
+    assert "edited since the agent began" in page
+    assert "<code>a&lt;b</code> or <code>c`d</code>.\nOne ` stays.\n<code>```js\n`e`" in page
+
+
+@pytest.mark.long
+def test_stories_of_a_page_share_its_room_for_text(monkeypatch):
+    monkeypatch.setattr("bot.dashboard.review.story.MAX_PAGE_CHARS", 500)
+    night = play_night([Work(title, body="word " * 200) for title in "AB"])
+    first, second = (read_issue(night, position)["story"] for position in (0, 1))
+    assert (first["is_asked_cut"], second["is_asked_cut"], len(second["asked"])) == (
+        False,
+        True,
+        301,
+    )

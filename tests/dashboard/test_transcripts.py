@@ -59,6 +59,20 @@ def test_transcript_has_each_attempt_once_as_masked_text_until_its_issue_is_dele
     assert [*tmp_path.rglob("*.log")] == []
 
 
+def test_output_that_cannot_be_saved_is_shown_until_it_is_erased(tmp_path):
+    (tmp_path / "file").touch()
+    harness = TranscriptHarness(tmp_path / "file" / "output")
+    issue = harness.id(harness.issue)
+    harness.end(harness.job(), FAILED, output="last words")
+    report = harness.reports.get(issue)
+    assert "last words" in Visitor(harness, "anna").html(harness.run_path)
+
+    harness.act(acts.DeleteIssue("anna", WAZAA, issue.number))
+    harness.settle()
+    harness.reports.put(report)  # A runner repeats its report.
+    assert harness.reports.read_output(issue) == ""
+
+
 def test_output_is_withheld_from_a_writer_who_cannot_read_a_private_dependency(tmp_path):
     harness = TranscriptHarness(tmp_path)
     snapshots = (row.snapshot for row in harness.state.repositories.values())

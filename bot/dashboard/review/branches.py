@@ -13,8 +13,7 @@ from bot.dashboard.page import Request, Viewer
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.progress import ReadingProgress
-from bot.dashboard.review.rows import CommitRow, PullRow
-from bot.dashboard.submitting import find_item_by_path
+from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
 from bot.errors import Outage
 from bot.features.checks.issue_review import describe_verdict
 from bot.features.checks.review import has_untested_commits
@@ -201,7 +200,7 @@ def _renew_verdicts(row: PullRow, pull: IssueId, head: str, viewer: Viewer) -> N
     row.has_untested_commits = has_untested_commits(pull, head, audience.state)
     for issue in row.issues:
         issue.verdict = describe_verdict(
-            find_item_by_path(viewer, f"{issue.item.repository}/{issue.item.number}"),
+            find_named_item(issue.item, viewer),
             pull,
             audience,
             audience.state.policy.language,

@@ -38,14 +38,16 @@ class DiffBuilder:
         self._plan_path = format_item_path(viewer, plan)
         self._marks = self.progress.load_marks()
 
-    def build_link(self, pull: IssueId, head: str, scope: DiffScope, commit: str = "") -> Diff:
-        """Return a deferred diff. Its address names ``head``, so that a later push does not change it."""
+    def build_link(
+        self, pull: IssueId, head: str, scope: DiffScope, commit: str = "", *, since: str = ""
+    ) -> Diff:
+        """Return a deferred diff. Its address names ``head`` and ``since``, so that nothing later changes it."""
         pull_path = format_item_path(self._viewer, pull)
         query = {"pull": pull_path, "head": head}
         if scope == "commit":
             query["commit"] = commit
         elif scope == "new":
-            query["new"] = "1"
+            query["since"] = since
         return Diff(
             plan=self._plan_path,
             pull=pull_path,

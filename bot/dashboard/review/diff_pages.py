@@ -12,6 +12,7 @@ from bot.dashboard.review.new_changes import fetch_new_changes
 from bot.dashboard.review.page import load_review, may_fetch_code
 from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
+from bot.dashboard.review.rows import find_named_item
 from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
 from bot.errors import Outage
@@ -64,9 +65,13 @@ async def _show_diff(viewer: Viewer, request: Request) -> PageData:
             raise NotFound(_FOREIGN_COMMIT_TEXT)
         link = builder.build_link(pull, branch.head, "commit", commit.sha)
         changes = await builder.fetcher.fetch_diff(pull.repo, commit)
-    elif "new" in query:
-        link = builder.build_link(pull, branch.head, "new")
-        since = builder.progress.load_seen_heads().get(pull, "")
+    elif "since" in query:
+        since = query["since"]
+        # After a force-push, the head at the last look is no commit of the pull request.
+        seen_head = builder.progress.load_seen_heads().get(pull)
+        if since not in ("", seen_head) and branch.find_commit(since) is None:
+            raise NotFound(_FOREIGN_COMMIT_TEXT)
+        link = builder.build_link(pull, branch.head, "new", since=since)
         changes = await fetch_new_changes(builder.fetcher, branch, since)
     else:
         link = builder.build_link(pull, branch.head, "whole")
@@ -117,7 +122,7 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
         for position, (pull, entry) in enumerate([*shown.items()]):
             head = rows[pull].head
             if head and position >= MAX_FETCHED_PULLS:
-                entry.diff = builder.build_link(pull, head, "new")
+                entry.diff = builder.build_link(pull, head, "new", since=entry.since)
                 continue
             with suppress(Outage):
                 branch = await builder.fetcher.fetch_branch(pull)
@@ -125,15 +130,11 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
                     del shown[pull]
                     continue
                 changes = await fetch_new_changes(builder.fetcher, branch, entry.since)
-                link = builder.build_link(pull, branch.head, "new")
+                link = builder.build_link(pull, branch.head, "new", since=entry.since)
                 entry.diff = await builder.add_lines(link, branch, changes)
 
     with suppress(TimeoutError):
         await wait_for(add_diffs(), DIFF_TIMEOUT_SECONDS)
-    if not request.twin:
-        heads = {pull: entry.diff.commit for pull, entry in shown.items() if entry.diff}
-        with suppress(Outage):
-            builder.progress.record_new_changes(heads, are_read=False)
     remarking = await describe_remarks(viewer, request, plan, [*shown])
     gone = tuple(
         from_plain(NamedItem, viewer.describe_item(pull))
@@ -147,10 +148,7 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
 
 
 def _index_pulls(review: Review, viewer: Viewer) -> dict[IssueId, PullReview]:
-    return {
-        find_item_by_path(viewer, f"{row.item.repository}/{row.item.number}"): row
-        for row in review.pull_requests
-    }
+    return {find_named_item(row.item, viewer): row for row in review.pull_requests}
 
 
 PAGES = (

@@ -7,10 +7,11 @@ from enum import StrEnum
 
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.review.branches import MAX_FETCHED_PULLS
+from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem, PullReview
+from bot.features.checks.review_data import NamedItem
 from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_stored_caveats
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import list_dropped_issues
@@ -37,6 +38,10 @@ from bot.vocabulary import FOREVER, IssueId, ItemState, Permission, PinStage
 
 LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""
+_NO_DIFF_TEXT = message(
+    "is shown without its diff, which GitHub did not give. "
+    "Load this page again, or read it there and run `ecos merge`."
+)
 
 
 class MergeAnswer(StrEnum):
@@ -45,7 +50,7 @@ class MergeAnswer(StrEnum):
     MERGED = "merged"
     MERGING = "merging"
     INCOMPLETE = "incomplete"
-    """A runner has opened a pull request that ecos has not read."""
+    """A merge would take a pull request or a commit that the review does not show."""
     NO_PULL = "no-pull"
     NO = "no"
     STOPPED = "stopped"
@@ -98,7 +103,7 @@ async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> M
 
 def judge_outlook(
     item: IssueId,
-    rows: Mapping[IssueId, PullReview],
+    rows: Mapping[IssueId, PullRow],
     listing: MergeListing | None,
     audience: Audience,
     *,
@@ -111,7 +116,6 @@ def judge_outlook(
         left_out = listing.left_out
         caveats = listing.caveats
         is_merged = listing.is_merged
-        has_unread_pull = has_unread_pull or len(taken) < len(listing.pulls)
     else:
         taken, left_out = _select_stored_pulls(item, rows, audience)
         parts = find_parts(item, audience, FOREVER)
@@ -134,7 +138,18 @@ def judge_outlook(
         for caveat in caveats
         if audience.can_see_item(caveat.item)
     ]
-    if has_unread_pull:
+    warnings[:0] = [
+        MergeNotice(rows[pull].item, _NO_DIFF_TEXT)
+        for pull in taken
+        if rows[pull].may_read_code and rows[pull].diff is None
+    ]
+    remote_pulls = listing.pulls if listing else {}
+    is_blocked = any(remote.mergeable_state == "blocked" for remote in remote_pulls.values())
+    has_unshown_head = any(
+        pull not in rows or rows[pull].head != remote.head_commit
+        for pull, remote in remote_pulls.items()
+    )
+    if has_unread_pull or has_unshown_head:
         answer = MergeAnswer.INCOMPLETE
     elif is_merged:
         answer = MergeAnswer.MERGED
@@ -150,7 +165,7 @@ def judge_outlook(
         answer = MergeAnswer.IN_PART
     elif warnings:
         answer = MergeAnswer.WITH_WARNINGS
-    elif any(_awaits_checks(rows[pull]) for pull in taken):
+    elif is_blocked or any(_awaits_checks(rows[pull]) for pull in taken):
         answer = MergeAnswer.AFTER_CHECKS
     else:
         answer = MergeAnswer.YES
@@ -165,7 +180,7 @@ def judge_outlook(
 
 
 def _select_stored_pulls(
-    item: IssueId, rows: Mapping[IssueId, PullReview], audience: Audience
+    item: IssueId, rows: Mapping[IssueId, PullRow], audience: Audience
 ) -> tuple[list[IssueId], tuple[LeftOut, ...]]:
     """Return what a merge takes and leaves out. A review also has the pull requests around ``item``."""
     own_pulls = find_open_pulls(item, audience)
@@ -179,7 +194,7 @@ def _select_stored_pulls(
 
 
 def _explain_stop(
-    pull: IssueId, row: PullReview, listing: MergeListing | None, audience: Audience
+    pull: IssueId, row: PullRow, listing: MergeListing | None, audience: Audience
 ) -> str | None:
     """Say why the merge would stop at ``pull``, as far as that is known before it begins."""
     remote_pull = listing.pulls[pull] if listing else None
@@ -192,20 +207,18 @@ def _explain_stop(
         return message("fails its tests with its pins.")
     if list_red_prerequisites(pull, audience):
         return row.left_out
-    if listing and remote_pull:
-        merge_state = remote_pull.mergeable_state
-        if merge_state == "behind" and pull not in listing.updatable:
-            return message("must first be brought up to date with its base.")
-        # A check that is still open, ecos's own included, also blocks it.
-        if merge_state == "blocked" and not (_awaits_checks(row) or row.waits_for):
-            return message("does not meet the rules of its base branch, such as a required review.")
+    merge_state = remote_pull.mergeable_state if remote_pull else None
+    if listing and merge_state == "behind" and pull not in listing.updatable:
+        return message("must first be brought up to date with its base.")
+    if row.checks.is_blocked and merge_state in ("blocked", None):  # The listing is newer.
+        return message("does not meet the rules of its base branch, such as a required review.")
     return None
 
 
 def _list_held_back(
     taken: Sequence[IssueId],
     left_out: Sequence[LeftOut],
-    rows: Mapping[IssueId, PullReview],
+    rows: Mapping[IssueId, PullRow],
     audience: Audience,
 ) -> list[MergeNotice]:
     """List those of ``taken`` that would stop since a dependent, which is left out, could not follow them."""
@@ -227,7 +240,7 @@ def _list_held_back(
 
 
 def _has_stopped_at_same_heads(
-    taken: Sequence[IssueId], rows: Mapping[IssueId, PullReview], state: State
+    taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State
 ) -> bool:
     requests = (find_merge_request(pull, state) for pull in taken)
     stopped = [pinned for _, pinned in filter(None, requests) if pinned.has_stopped]
@@ -237,7 +250,7 @@ def _has_stopped_at_same_heads(
     )
 
 
-def _will_checks_run_again(pull: IssueId, row: PullReview, state: State) -> bool:
+def _will_checks_run_again(pull: IssueId, row: PullRow, state: State) -> bool:
     """Tell whether the failed checks ran without a dependency, so that a merge waits for their next run."""
     if row.waits_for:
         return not do_checks_count_in_advance(pull, state)
@@ -245,7 +258,7 @@ def _will_checks_run_again(pull: IssueId, row: PullReview, state: State) -> bool
     return causes == {CheckFailureCause.DEPENDENCY_MERGED}
 
 
-def _awaits_checks(row: PullReview) -> bool:
+def _awaits_checks(row: PullRow) -> bool:
     checks = row.checks
     is_unknown = checks.judged_head is None or checks.is_unstable
     return is_unknown or any((checks.failed, checks.running, checks.skipped, checks.missing))
@@ -257,7 +270,7 @@ def _describe_caveat(caveat: MergeCaveat, audience: Audience) -> MergeNotice:
 
 
 def _describe_omission(
-    omission: LeftOut, rows: Mapping[IssueId, PullReview], audience: Audience
+    omission: LeftOut, rows: Mapping[IssueId, PullRow], audience: Audience
 ) -> MergeNotice:
     item = name_item(omission.pull, audience)
     if (row := rows.get(omission.pull)) and row.left_out:

@@ -1,10 +1,12 @@
 """Collects what the first screen of a review adds to its pull requests: the answer, the headline, time and cost."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from bot.dashboard.page import Viewer
 from bot.dashboard.plan_stage import may_see_plan_cost
 from bot.dashboard.review.outlook import MergeOutlook, judge_outlook
+from bot.dashboard.review.rows import PullRow
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import describe_reviews
 from bot.features.awareness.stage.description import describe_plan_stage
@@ -34,11 +36,14 @@ class Overview:
 
 
 async def build_overview(
-    plan: IssueId, review: Review, listing: MergeListing | None, viewer: Viewer
+    plan: IssueId,
+    review: Review,
+    rows: Mapping[IssueId, PullRow],
+    listing: MergeListing | None,
+    viewer: Viewer,
 ) -> Overview:
     audience = viewer.audience
     state = audience.state
-    rows = {find_named_item(row.item, viewer): row for row in review.pull_requests}
     has_unread_pull = any(issue.has_unread_pull for issue in review.missing)
     stage = describe_plan_stage(plan, StageFinder(audience, viewer.live), state.policy.language)
     issues = sorted(find_contained_work(plan, audience.work))
@@ -50,11 +55,6 @@ async def build_overview(
         work_usage=work_usage,
         review_usage=review_usage,
     )
-
-
-def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
-    owner, name = item.repository.split("/")
-    return viewer.find_item(owner, name, item.number)
 
 
 async def _describe_usage(plan: IssueId, viewer: Viewer) -> tuple[UsageRow | None, UsageRow | None]:

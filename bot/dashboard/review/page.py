@@ -8,11 +8,11 @@ from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.outlook import try_fetch_listing
-from bot.dashboard.review.overview import build_overview, find_named_item
+from bot.dashboard.review.overview import build_overview
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
 from bot.dashboard.review.remarks.showing import describe_remarks
-from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row
-from bot.dashboard.review.story import add_stories
+from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
+from bot.dashboard.review.story import StoryTeller
 from bot.dashboard.translation import message
 from bot.features.checks.issue_review import list_verdicts
 from bot.features.checks.review import describe_review
@@ -53,16 +53,16 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     plan = viewer.find_item(**request.path)
     parts = request.parts
     review = await load_review(plan, viewer, parts)
-    rows = [*map(build_pull_row, review.pull_requests)]
-    review.pull_requests = rows
+    rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}
+    stored_heads = _list_heads(review)
+    review.pull_requests = [*rows.values()]
     for decision in review.decisions:
         decision.agent_decision = reveal_hidden_characters(decision.agent_decision)
     review.unchanged = [await _add_question(issue, viewer) for issue in review.unchanged]
     if review.plan_review:
         review.plan_review = await fit_plan_review(review.plan_review, plan, viewer)
     fetches = []
-    for row in rows:
-        pull = find_named_item(row.item, viewer)
+    for pull, row in rows.items():
         await _prepare_row(row, pull, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
@@ -71,19 +71,31 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         add_branches(fetches, plan, viewer, request),
         describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
     )
-    for row in rows:
-        await add_stories(row, find_named_item(row.item, viewer), viewer, parts)
+    teller = StoryTeller(viewer, parts)
+    for pull, row in rows.items():
+        await teller.add_stories(row, pull)
         fit_proofs(row)
-    review.verdicts = list_verdicts(rows)
+    review.verdicts = list_verdicts(rows.values())
     is_plan = plan in viewer.audience.work.masters
-    overview = await build_overview(plan, review, listing, viewer)
+    overview = await build_overview(plan, review, rows, listing, viewer)
     return {
         **to_plain(review),
         "overview": to_plain(overview),
         "remarking": to_plain(remarking),
+        "known_heads": sorted({*stored_heads, *_list_heads(review)}),
         "is_plan": is_plan,
         "longest": MAX_ANSWER_LENGTH,
     }
+
+
+async def _report_heads(viewer: Viewer, request: Request) -> str:
+    """Return the heads that ecos has read, by which an open review notices new commits. GitHub is not asked."""
+    review = await load_review(viewer.find_item(**request.path), viewer, request.parts)
+    return ",".join(_list_heads(review))
+
+
+def _list_heads(review: Review) -> list[str]:
+    return [row.head for row in review.pull_requests if row.head]
 
 
 async def _add_question(issue: UnchangedIssue, viewer: Viewer) -> UnchangedRow:
@@ -110,5 +122,6 @@ PAGES = (
         "review/page.html",
         _show_review,
         live=False,  # What somebody has read must not change under their eyes.
+        news=_report_heads,
     ),
 )

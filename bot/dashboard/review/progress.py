@@ -20,10 +20,8 @@ _HASH = re.compile(r"[0-9a-f]{16,64}")
 @dataclass
 class _Look:
     pull: IssueId
-    since: str = ""
-    """The head after which changes are new. If it is empty, the whole pull request is."""
-    shown: str = ""
-    """The head up to which the page of new changes has shown them."""
+    since: str
+    """The head after which changes are new."""
 
 
 @dataclass
@@ -49,7 +47,7 @@ class ReadingProgress:
 
     def load_seen_heads(self) -> dict[IssueId, str]:
         """Return for each pull request the head after which changes are new. It is empty before the first look."""
-        return {look.pull: look.since for look in self._load().looks if look.since}
+        return {look.pull: look.since for look in self._load().looks}
 
     def set_mark(self, mark: str, *, viewed: bool) -> None:
         progress = self._load()
@@ -59,30 +57,14 @@ class ReadingProgress:
         self._save(progress)
 
     def record_review(self, heads: Mapping[IssueId, str]) -> None:
-        """Note that the review was shown with ``heads``.
+        """Note that the review was shown with ``heads``. Only the first time counts, since others may be reloads."""
+        if not self.load_seen_heads():
+            self.mark_as_read(heads)
 
-        Only the first time counts as a look, since later ones may be reloads. What the page of new changes
-        has shown stays new until something newer arrives.
-        """
+    def mark_as_read(self, heads: Mapping[IssueId, str]) -> None:
         progress = self._load()
-        if not progress.looks:
-            progress.looks = [_Look(pull, head, head) for pull, head in heads.items()]
-        shown = {look.pull: look.shown for look in progress.looks}
-        if any(shown.get(pull) != head for pull, head in heads.items()):
-            for look in progress.looks:
-                look.since = look.shown
-        self._save(progress)
-
-    def record_new_changes(self, heads: Mapping[IssueId, str], *, are_read: bool) -> None:
-        """Note that the changes up to ``heads`` were shown, or that the viewer says that they are read."""
-        progress = self._load()
-        looks = {look.pull: look for look in progress.looks}
-        for pull, head in heads.items():
-            look = looks.setdefault(pull, _Look(pull))
-            look.shown = head
-            if are_read:
-                look.since = head
-        progress.looks = [*looks.values()]
+        seen_heads = {look.pull: look.since for look in progress.looks} | dict(heads)
+        progress.looks = [_Look(pull, head) for pull, head in seen_heads.items()]
         self._save(progress)
 
     def _load(self) -> _Progress:
@@ -109,7 +91,7 @@ async def handle_read(viewer: Viewer, request: Request) -> str:
     plan_path, *pulls = request.form.get("read", "").split(" ", MAX_HEADS)
     progress = ReadingProgress(request.parts, viewer, find_item_by_path(viewer, plan_path))
     heads = dict(_parse_item_and_hash(pull, viewer) for pull in pulls)
-    progress.record_new_changes(heads, are_read=True)
+    progress.mark_as_read(heads)
     return f"/review/{plan_path}"
 
 

@@ -3,10 +3,17 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from bot.dashboard.page import PageData
+from bot.dashboard.page import PageData, Viewer
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.story_data import RequestRow, Story
-from bot.features.checks.review_data import DeliveryReview, IssueReview, PullReview, UnchangedIssue
+from bot.features.checks.review_data import (
+    DeliveryReview,
+    IssueReview,
+    NamedItem,
+    PullReview,
+    UnchangedIssue,
+)
+from bot.vocabulary import IssueId
 
 
 @dataclass(kw_only=True)
@@ -70,3 +77,8 @@ def build_pull_row(pull: PullReview) -> PullRow:
     for issue in row.issues:
         issue.deliveries = [DeliveryRow(**vars(delivery)) for delivery in issue.deliveries]
     return row
+
+
+def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
+    owner, name = item.repository.split("/")
+    return viewer.find_item(owner, name, item.number)

@@ -4,17 +4,19 @@ from urllib.parse import quote
 
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
-from bot.dashboard.review.rows import IssueRow, PullRow
+from bot.dashboard.review.rows import IssueRow, PullRow, find_named_item
 from bot.dashboard.review.story_data import CriterionRow, QuestionRow, RequestRow, Story
-from bot.dashboard.runs.access import may_read_all_code, may_read_transcript
+from bot.dashboard.runs.access import TRANSCRIPT_PERMISSION, may_read_all_code
 from bot.dashboard.submitting import format_item_path
 from bot.features.checks.issue_review import read_text
 from bot.features.runs.repair_triggers import build_request_trigger, list_repair_triggers
 from bot.features.runs.verdicts.rule import VerdictCause
 from bot.frozen import replace
+from bot.record.clients import AgentAttemptEnding
 from bot.record.comment import build_comment_anchor
 from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
+from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
@@ -31,20 +33,167 @@ from bot.vocabulary import IssueId, Permission, TextId
 
 MAX_TEXT_CHARS = 8_000
 """A longer description, answer or request is cut."""
+MAX_PAGE_CHARS = 500_000
+"""Once the stories of a page have so much text, each further text is cut at ``SHORT_TEXT_CHARS``."""
+SHORT_TEXT_CHARS = 300
 
 
-async def add_stories(row: PullRow, pull: IssueId, viewer: Viewer, parts: BotParts) -> None:
-    """Add its story to each issue of ``row``, and take out the tests' output where the viewer may not read it."""
-    for issue_row in row.issues:
-        owner, name = issue_row.item.repository.split("/")
-        issue = viewer.find_item(owner, name, issue_row.item.number)
-        issue_row.story = await _tell_story(issue_row, issue, row, pull, viewer=viewer, parts=parts)
-        deliveries = RUNNER_DELIVERIES.of(viewer.audience.state).get(issue, ())
-        of_pull = (delivery for delivery in deliveries if delivery.pull == pull)
-        for delivery_row, delivery in zip(issue_row.deliveries, of_pull, strict=False):
-            delivery_row.requests = await _describe_requests([*delivery.triggers], pull, viewer)
-        if not await may_read_all_code(viewer, parts, issue):
-            _withhold_test_output(issue_row)
+class StoryTeller:
+    """Tells the stories of one response, which share its room for text."""
+
+    def __init__(self, viewer: Viewer, parts: BotParts) -> None:
+        self._viewer = viewer
+        self._parts = parts
+        self._used_chars = 0
+
+    async def add_stories(self, row: PullRow, pull: IssueId) -> None:
+        """Add its story to each issue of ``row``, and take out the tests' output unless the viewer may read it."""
+        for issue_row in row.issues:
+            issue = find_named_item(issue_row.item, self._viewer)
+            may_read_output = await may_read_all_code(self._viewer, self._parts, issue)
+            issue_row.story = await self._tell_story(
+                issue_row, issue, row, pull, may_read_output=may_read_output
+            )
+            deliveries = RUNNER_DELIVERIES.of(self._viewer.audience.state).get(issue, ())
+            of_pull = (delivery for delivery in deliveries if delivery.pull == pull)
+            for delivery_row, delivery in zip(issue_row.deliveries, of_pull, strict=False):
+                delivery_row.requests = await self._describe_requests([*delivery.triggers], pull)
+            if not may_read_output:
+                _withhold_test_output(issue_row)
+
+    async def _tell_story(
+        self,
+        issue_row: IssueRow,
+        issue: IssueId,
+        pull_row: PullRow,
+        pull: IssueId,
+        *,
+        may_read_output: bool,
+    ) -> Story:
+        state = self._viewer.audience.state
+        body = read_text(state.items[issue].body, self._viewer.audience)
+        asked = strip_hidden_text(strip_sections(body)).strip()
+        commit, answers = _find_newest_review(issue_row) if pull_row.may_read_code else (None, {})
+        files_url = f"{self._parts.pages}/{pull_row.item.repository}/blob/{commit}"
+        run = AGENT_RUNS.of(state).get(issue)
+        attempts = run.attempts[-1].number if run and run.attempts else 0
+        in_repair = (
+            [*run.attempts[-1].triggers] if run and run.is_running and run.pull == pull else []
+        )
+        waiting = [
+            trigger
+            for trigger in _list_open_triggers(issue, pull, state)
+            if trigger not in in_repair
+        ]
+        has_transcript = (
+            attempts
+            and may_read_output
+            and await self._viewer.has_permission(TRANSCRIPT_PERMISSION, issue.repo)
+        )
+        is_asked_cut = len(asked) > self._max_chars
+        return Story(
+            asked=self._fit_text(asked),
+            is_asked_cut=is_asked_cut,
+            is_asked_edited=_is_edited_since_work(issue, state),
+            criteria=[
+                self._describe_criterion(criterion, answers.get(criterion), files_url)
+                for criterion in issue_row.criteria
+            ],
+            reviewed_commit=commit,
+            is_review_outdated=any(
+                reason.cause in (VerdictCause.REVIEW_OUTDATED, VerdictCause.UNTESTED_COMMITS)
+                for reason in issue_row.verdict.reasons
+            ),
+            questions=[
+                self._describe_question(question) for question in QUESTIONS.of(state).get(issue, ())
+            ],
+            requests_in_repair=await self._describe_requests(in_repair, pull),
+            waiting_requests=await self._describe_requests(waiting, pull),
+            attempts=attempts,
+            transcript_url=f"/runs/{format_item_path(self._viewer, issue)}/transcript"
+            if has_transcript
+            else None,
+        )
+
+    def _describe_criterion(
+        self, criterion: str, answer: CriterionAnswer | None, files_url: str
+    ) -> CriterionRow:
+        if answer is None:
+            return CriterionRow(criterion=self._fit_text(criterion))
+        path, _, line = answer.place.rpartition(":")
+        is_in_repository = path and ".." not in path.split("/")
+        return CriterionRow(
+            criterion=self._fit_text(criterion),
+            status=answer.status,
+            place=self._fit_text(answer.place),
+            url=f"{files_url}/{quote(path)}#L{quote(line)}" if is_in_repository else "",
+            reason=self._fit_text(answer.reason),
+        )
+
+    def _describe_question(self, question: AgentQuestion) -> QuestionRow:
+        answer = question.answer
+        return QuestionRow(
+            by=question.by.agent or question.by.login,
+            text=self._read_words(question.text),
+            answered_by=answer.login if answer else None,
+            answer=self._read_words(answer.text if answer else None),
+        )
+
+    async def _describe_requests(
+        self, triggers: list[RepairTrigger], pull: IssueId
+    ) -> list[RequestRow]:
+        rows = []
+        for trigger in triggers:
+            # A wish may come from the terminal, or from a repository that the pull request's readers cannot see.
+            is_withheld = trigger.wish is not None and not (
+                await self._viewer.has_permission(Permission.TRIAGE, pull.repo)
+            )
+            path = "" if is_withheld else self._read_words(trigger.path)
+            rows.append(
+                RequestRow(
+                    reason=trigger.reason,
+                    by=trigger.login,
+                    at=format_iso_time(trigger.at),
+                    text="" if is_withheld else self._read_words(trigger.wish or trigger.text),
+                    is_withheld=is_withheld,
+                    place=f"{path}:{trigger.line}" if path else "",
+                    review_anchor=build_comment_anchor(trigger.review) if trigger.review else "",
+                )
+            )
+        return rows
+
+    def _read_words(self, words: Span | TextId | None) -> str | None:
+        """Return stored words as the page shows them, or None if they were erased."""
+        if words is None:
+            return ""
+        text = self._viewer.audience.words(words.text if isinstance(words, Span) else words)
+        if text is None:
+            return None
+        return self._fit_text(text[words.start : words.end] if isinstance(words, Span) else text)
+
+    @property
+    def _max_chars(self) -> int:
+        return MAX_TEXT_CHARS if self._used_chars < MAX_PAGE_CHARS else SHORT_TEXT_CHARS
+
+    def _fit_text(self, text: str) -> str:
+        ending = "…" if len(text) > self._max_chars else ""
+        fitted = reveal_hidden_characters(text[: self._max_chars]) + ending
+        self._used_chars += len(fitted)
+        return fitted
+
+
+def _is_edited_since_work(issue: IssueId, state: State) -> bool:
+    """Tell whether the title or description changed after the agent got them. A repair does not do the issue anew."""
+    run = AGENT_RUNS.of(state).get(issue)
+    if run is None:
+        return False
+    starts = (
+        attempt.began
+        for attempt in run.attempts
+        if attempt.ending is AgentAttemptEnding.PULL_REQUEST and not attempt.repairs
+    )
+    began = max(starts, default=run.began)
+    return any(edit.at > began for edit in EDITS.of(state).get(issue, ()))
 
 
 def _withhold_test_output(issue_row: IssueRow) -> None:
@@ -52,51 +201,6 @@ def _withhold_test_output(issue_row: IssueRow) -> None:
         if delivery.proof and delivery.proof.test_output:
             delivery.proof = replace(delivery.proof, test_output="")
             delivery.is_test_output_withheld = True
-
-
-async def _tell_story(
-    issue_row: IssueRow,
-    issue: IssueId,
-    pull_row: PullRow,
-    pull: IssueId,
-    *,
-    viewer: Viewer,
-    parts: BotParts,
-) -> Story:
-    state = viewer.audience.state
-    body = read_text(state.items[issue].body, viewer.audience)
-    asked = strip_hidden_text(strip_sections(body)).strip()
-    commit, answers = _find_newest_review(issue_row) if pull_row.may_read_code else (None, {})
-    files_url = f"{parts.pages}/{pull_row.item.repository}/blob/{commit}"
-    run = AGENT_RUNS.of(state).get(issue)
-    attempts = run.attempts[-1].number if run and run.attempts else 0
-    in_repair = [*run.attempts[-1].triggers] if run and run.is_running and run.pull == pull else []
-    waiting = [
-        trigger for trigger in _list_open_triggers(issue, pull, state) if trigger not in in_repair
-    ]
-    has_transcript = attempts and await may_read_transcript(viewer, parts, issue)
-    return Story(
-        asked=_fit_text(asked),
-        is_asked_cut=len(asked) > MAX_TEXT_CHARS,
-        criteria=[
-            _describe_criterion(criterion, answers.get(criterion), files_url)
-            for criterion in issue_row.criteria
-        ],
-        reviewed_commit=commit,
-        is_review_outdated=any(
-            reason.cause in (VerdictCause.REVIEW_OUTDATED, VerdictCause.UNTESTED_COMMITS)
-            for reason in issue_row.verdict.reasons
-        ),
-        questions=[
-            _describe_question(question, viewer) for question in QUESTIONS.of(state).get(issue, ())
-        ],
-        requests_in_repair=await _describe_requests(in_repair, pull, viewer),
-        waiting_requests=await _describe_requests(waiting, pull, viewer),
-        attempts=attempts,
-        transcript_url=f"/runs/{format_item_path(viewer, issue)}/transcript"
-        if has_transcript
-        else None,
-    )
 
 
 def _find_newest_review(issue_row: IssueRow) -> tuple[str | None, dict[str, CriterionAnswer]]:
@@ -108,75 +212,9 @@ def _find_newest_review(issue_row: IssueRow) -> tuple[str | None, dict[str, Crit
     return None, {}
 
 
-def _describe_criterion(
-    criterion: str, answer: CriterionAnswer | None, files_url: str
-) -> CriterionRow:
-    if answer is None:
-        return CriterionRow(criterion=_fit_text(criterion))
-    path, _, line = answer.place.rpartition(":")
-    is_in_repository = path and ".." not in path.split("/")
-    return CriterionRow(
-        criterion=_fit_text(criterion),
-        status=answer.status,
-        place=_fit_text(answer.place),
-        url=f"{files_url}/{quote(path)}#L{quote(line)}" if is_in_repository else "",
-        reason=_fit_text(answer.reason),
-    )
-
-
-def _describe_question(question: AgentQuestion, viewer: Viewer) -> QuestionRow:
-    answer = question.answer
-    return QuestionRow(
-        by=question.by.agent or question.by.login,
-        text=_read_words(question.text, viewer),
-        answered_by=answer.login if answer else None,
-        answer=_read_words(answer.text if answer else None, viewer),
-    )
-
-
 def _list_open_triggers(issue: IssueId, pull: IssueId, state: State) -> list[RepairTrigger]:
     """List the open causes for ``issue``. Those that name no issue stand with the one that is repaired next."""
     requests = list_open_repair_requests(pull, state)
     if list_repair_causes(pull, state) and find_issue_for_repair(pull, state) == issue:
         return [*list_repair_triggers(pull, issue, state)]
     return [build_request_trigger(request) for request in requests if request.issue == issue]
-
-
-async def _describe_requests(
-    triggers: list[RepairTrigger], pull: IssueId, viewer: Viewer
-) -> list[RequestRow]:
-    rows = []
-    for trigger in triggers:
-        # A wish may come from the terminal, or from a repository that the pull request's readers cannot see.
-        is_withheld = trigger.wish is not None and not (
-            await viewer.has_permission(Permission.TRIAGE, pull.repo)
-        )
-        path = "" if is_withheld else _read_words(trigger.path, viewer)
-        rows.append(
-            RequestRow(
-                reason=trigger.reason,
-                by=trigger.login,
-                at=format_iso_time(trigger.at),
-                text="" if is_withheld else _read_words(trigger.wish or trigger.text, viewer),
-                is_withheld=is_withheld,
-                place=f"{path}:{trigger.line}" if path else "",
-                review_anchor=build_comment_anchor(trigger.review) if trigger.review else "",
-            )
-        )
-    return rows
-
-
-def _read_words(words: Span | TextId | None, viewer: Viewer) -> str | None:
-    """Return stored words as the page shows them, or None if they were erased."""
-    if words is None:
-        return ""
-    text = viewer.audience.words(words.text if isinstance(words, Span) else words)
-    if text is None:
-        return None
-    return _fit_text(text[words.start : words.end] if isinstance(words, Span) else text)
-
-
-def _fit_text(text: str) -> str:
-    return reveal_hidden_characters(text[:MAX_TEXT_CHARS]) + (
-        "…" if len(text) > MAX_TEXT_CHARS else ""
-    )

@@ -47,6 +47,8 @@ class Story:
     asked: str
     """The description of the issue."""
     is_asked_cut: bool
+    is_asked_edited: bool
+    """Whether the agent may have got other words."""
     criteria: list[CriterionRow]
     reviewed_commit: str | None
     """The commit that the verdicts of ``criteria`` are about."""

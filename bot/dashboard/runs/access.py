@@ -10,6 +10,9 @@ from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
+TRANSCRIPT_PERMISSION = Permission.WRITE
+"""An agent may print any file of its machine, so public code does not make its transcript public."""
+
 
 async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
     """Tell whether the viewer has the operator's key, or may read all code that the run of ``issue`` was given."""
@@ -26,8 +29,7 @@ async def may_read_all_code(viewer: Viewer, parts: BotParts, issue: IssueId) -> 
 
 
 async def may_read_transcript(viewer: Viewer, parts: BotParts, issue: IssueId) -> bool:
-    # An agent may print any file of its machine, so public code does not make its transcript public.
-    may_write = await viewer.has_permission(Permission.WRITE, issue.repo)
+    may_write = await viewer.has_permission(TRANSCRIPT_PERMISSION, issue.repo)
     return may_write and await may_read_all_code(viewer, parts, issue)
 
 

@@ -4,7 +4,6 @@ from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
 from bot.frozen import replace
 from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
     MICROS_PER_DOLLAR,
     AgentAttempt,
     AttemptBooking,
@@ -13,23 +12,6 @@ from bot.state.feature_tables.attempts import (
     find_booking,
 )
 from bot.vocabulary import IssueId, Permission
-
-
-async def describe_issue_usage(viewer: Viewer, parts: BotParts, issue: IssueId) -> UsageRow | None:
-    """Describe what all attempts, repairs and reviews of ``issue`` have used, or return None if it had none."""
-    run = AGENT_RUNS.of(viewer.audience.state).get(issue)
-    if run is None or not run.attempts:
-        return None
-    total = sum_usage(run, parts)
-    with_cost = await may_see_cost(viewer, issue)
-    is_estimated = total.assumed_review_cost > 0 or any(
-        attempt.estimated for attempt in run.attempts
-    )
-    return UsageRow(
-        seconds=total.time // 1000,
-        dollars=total.cost / MICROS_PER_DOLLAR if with_cost else None,
-        estimated=with_cost and is_estimated,
-    )
 
 
 def sum_usage(run: Run, parts: BotParts) -> Usage:

@@ -51,10 +51,9 @@ from bot.state.feature_tables.pull_tests import (
 )
 from bot.state.feature_tables.repairs import (
     RepairReason,
-    find_issue_for_repair,
-    is_agent_pull,
     list_open_repair_requests,
     name_pull_maker,
+    takes_remarks,
 )
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
@@ -182,7 +181,7 @@ def _describe_pull(
         changes_requested=bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),
         has_conflict=RepairReason.CONFLICTS in flaws,
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
-        repairable=is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None,
+        repairable=takes_remarks(pull, state),
         issues=[
             describe_issue(issue, pull, audience, language, has_untested_commits=is_untested)
             for issue in _list_issues_of_pull(pull, audience)

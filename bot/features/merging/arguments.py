@@ -209,6 +209,8 @@ class CheckSummary:
     """Whether GitHub says that a check has not passed, while ecos sees only passes."""
     judged_head: str | None = None
     """The commit that GitHub was asked about. If it was not asked, only passed and failed checks are known."""
+    is_blocked: bool = False
+    """Whether a rule of the base would stop a merge, and no check that is open or has failed explains that."""
 
 
 @dataclass(frozen=True, slots=True)

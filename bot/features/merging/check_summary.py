@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from bot.features.merging.arguments import CheckSummary, FailedCheckRow
-from bot.features.merging.check_reports import fetch_pull_checks
+from bot.features.merging.check_reports import PullChecks, fetch_pull_checks
+from bot.features.merging.check_verdict import judge_blocked
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
@@ -35,7 +36,16 @@ async def fetch_check_summary(pull: IssueId, audience: Audience, send: Send) -> 
         _summarize(checks.report, pull, audience),
         is_unstable=checks.is_contradicted_by(remote_pull),
         judged_head=remote_pull.head_commit,
+        is_blocked=remote_pull.mergeable_state == "blocked" and _is_block_final(checks),
     )
+
+
+def _is_block_final(checks: PullChecks) -> bool:
+    """Tell whether a merge would stop at GitHub's block. It first waits for expected checks, and for reruns."""
+    hold = judge_blocked(checks, is_overdue=True)
+    report = checks.report
+    is_due_to_checks = hold.note is not None and bool(report.failed or report.missing)
+    return not (hold.is_wait or is_due_to_checks)
 
 
 def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckSummary:

@@ -54,7 +54,7 @@ def judge_merge_state(
     if remote_pull.mergeable_state == "behind":
         return Hold(MergeStage.BEHIND)
     if remote_pull.mergeable_state == "blocked":
-        return _judge_blocked(candidate, checks)
+        return judge_blocked(checks, is_overdue=_is_overdue(candidate))
     if checks.is_contradicted_by(remote_pull) and not candidate.ignores_checks:
         is_whole = checks.results.is_whole
         return _wait_for(MergeCause.UNSTABLE if is_whole else MergeCause.CHECKS_UNREADABLE, ())
@@ -80,7 +80,7 @@ def _judge_failures(candidate: MergeCandidate, checks: PullChecks) -> Hold:
     return Hold(MergeStage.CHECKS_FAILED, MergeNote(cause, list_check_names(failed)))
 
 
-def _judge_blocked(candidate: MergeCandidate, checks: PullChecks) -> Hold:
+def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Hold:
     """Wait while a required check may still lift GitHub's block, and otherwise stop."""
     report = checks.report
     running = [check for check in checks.results.checks if check.outcome is CheckOutcome.RUNNING]
@@ -91,7 +91,7 @@ def _judge_blocked(candidate: MergeCandidate, checks: PullChecks) -> Hold:
     absent = [
         check for check in list_required_checks(checks.required, ()) if check.key not in present
     ]
-    may_still_come = report.running or checks.results.open_gates or not _is_overdue(candidate)
+    may_still_come = report.running or checks.results.open_gates or not is_overdue
     if absent and may_still_come:
         return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, absent, report.running)
     unmet = list_check_names([*_list_failed_required(checks), *absent])

@@ -188,6 +188,11 @@ def is_open_same_repo_pull(pull: IssueId, state: State) -> bool:
     return bool(snapshot and snapshot.is_open_pull and branches and branches.head)
 
 
+def takes_remarks(pull: IssueId, state: State) -> bool:
+    """Return whether an agent can be asked to repair ``pull``."""
+    return is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None
+
+
 def is_agent_pull(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is an open pull request of an agent, from a branch of its own repository."""
     return bool(get_repair_state(pull, state).maker) and is_open_same_repo_pull(pull, state)

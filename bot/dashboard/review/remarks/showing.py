@@ -13,10 +13,9 @@ from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
 from bot.dashboard.submitting import format_item_path
 from bot.errors import Outage
 from bot.features.claims.repairs.commands import REMARK_KEY_PREFIX
-from bot.features.claims.repairs.remarks import takes_remarks
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission

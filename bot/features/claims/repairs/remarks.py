@@ -27,9 +27,8 @@ from bot.state.feature_tables.repairs import (
     LinePlace,
     RepairInstruction,
     Request,
-    find_issue_for_repair,
     get_repair_state,
-    is_agent_pull,
+    takes_remarks,
 )
 from bot.state.model import State
 from bot.vocabulary import IssueId, Permission
@@ -52,11 +51,6 @@ class RemarksSubmitted(FeatureInbound):
     item: IssueId
     by: Actor
     remarks: tuple[SentRemark, ...]
-
-
-def takes_remarks(pull: IssueId, state: State) -> bool:
-    """Return whether an agent can be asked to repair ``pull``."""
-    return is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None
 
 
 def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:

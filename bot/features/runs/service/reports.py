@@ -8,7 +8,7 @@ from pathlib import Path
 from bot.bounded_cache import BoundedCache
 from bot.features.runs.service.saved_outputs import SavedOutputs
 from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.record.payload import Payload, TextsErased
 from bot.record.text import CREW_COMMENT_ID
 from bot.text.fingerprints import Fingerprint
@@ -31,6 +31,8 @@ class Report:
     cost: int | None
     output: str
     fingerprints: tuple[Fingerprint, ...] = ()
+    is_erased: bool = False
+    """Whether ``output`` is only kept to recognize it, if the runner sends it again."""
 
 
 class ReportStore:
@@ -52,16 +54,18 @@ class ReportStore:
 
     def read_output(self, item: IssueId) -> str:
         """Return the output of the latest report on ``item``, which may have come before a restart."""
-        if self._saved_outputs:  # Only the files know what was erased.
-            return self._saved_outputs.read(item)
-        report = self.get(item)
-        return report.output if report else ""
+        if (report := self.get(item)) and report.output:
+            return "" if report.is_erased else report.output
+        return self._saved_outputs.read(item) if self._saved_outputs else ""
 
     def on_entry_folded(self, payload: Payload | None) -> None:
         """Erase saved output together with the texts of its issue."""
         place = payload.place if isinstance(payload, TextsErased) else None
         if place is None or place.comment == CREW_COMMENT_ID:
             return
+        for item, report in [*self._latest_by_issue.items()]:
+            if item.repo == place.repo and (not place.number or item.number == place.number):
+                self._latest_by_issue.put(item, replace(report, is_erased=True))
         for store in (self._saved_outputs, self.transcripts):
             if store:
                 store.erase(place)
@@ -75,6 +79,8 @@ class ReportStore:
 
     def put(self, report: Report) -> None:
         previous = self._latest_by_issue.pop(report.item)
+        if previous and previous.is_erased and previous.output == report.output:
+            report = replace(report, is_erased=True)
         if self._saved_outputs and report.output != (previous.output if previous else ""):
             self._saved_outputs.write(report.item, report.output)
         self.change_count += previous != report
