@@ -78,7 +78,6 @@ class NightHarness(PlanHarness):
         pushed = runs.PushedWork(
             branch=job.joint.branch,
             commit=branch.head,
-            passed=passed if siblings else None,
             summary=work.summary,
             tests=("make test",),
             proof=CommitProof(work.check, "41 passed in 0.52s", review),
@@ -90,6 +89,7 @@ class NightHarness(PlanHarness):
             dollars=0.4,
             pull_request=pull.number,
             delivered=pushed,
+            passed=passed if siblings else None,
         )
         self.settle()
 
