@@ -1,6 +1,7 @@
-"""Shows times in the zone of this machine. JSON, the log and texts on GitHub keep UTC."""
+"""Shows times on a terminal in the zone of this machine. Pipes, JSON, the log and texts on GitHub keep UTC."""
 
 import re
+import sys
 from datetime import UTC, datetime
 
 from bot.system.local_time import to_local_time
@@ -16,7 +17,7 @@ def localize_times(sentence: str) -> str:
 
     Each gets its offset, so that it can be pasted into ``--at``. What stands in backticks is somebody's text.
     """
-    return _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence)
+    return _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence) if sys.stdout.isatty() else sentence
 
 
 def _localize_match(match: re.Match[str]) -> str:
@@ -33,3 +34,10 @@ def _localize_match(match: re.Match[str]) -> str:
 def format_local_time(instant: Instant, pattern: str) -> str:
     """Format ``instant`` by a pattern of ``strftime``."""
     return to_local_time(datetime.fromtimestamp(instant / 1000, UTC)).strftime(pattern)
+
+
+def format_output_time(instant: Instant, pattern: str) -> str:
+    """Format ``instant`` in local time for a terminal, and in UTC for a pipe."""
+    if sys.stdout.isatty():
+        return format_local_time(instant, pattern)
+    return datetime.fromtimestamp(instant / 1000, UTC).strftime(pattern)

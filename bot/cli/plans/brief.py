@@ -15,7 +15,7 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import show_table
-from bot.cli.output.times import format_local_time, localize_times
+from bot.cli.output.times import format_output_time, localize_times
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.awareness.needs import (
     Entry,
@@ -101,7 +101,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
     """Return the table row for ``entry``: its rule, since when it applies, and its description."""
-    since = format_local_time(entry.since, "%Y-%m-%d") if entry.since else ""
+    since = format_output_time(entry.since, "%Y-%m-%d") if entry.since else ""
     return entry.rule, since, describe_entry(entry, audience, more)
 
 

@@ -8,7 +8,7 @@ import re
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from bot.cli.output.times import format_local_time
+from bot.cli.output.times import format_output_time
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
@@ -122,9 +122,7 @@ class ReadOnlyGitHub:
         until = read_retry_time(answer, now) or Instant(now + MINUTE)
         is_used_up = answer.headers.get("x-ratelimit-remaining") == "0"
         if is_last_try or is_used_up or until - now > MAX_RATE_LIMIT_WAIT:
-            advice = (
-                f"run the scan again after {format_local_time(Instant(until + MINUTE), '%H:%M')}"
-            )
+            advice = f"run the scan again after {format_output_time(Instant(until + MINUTE), '%H:%M %Z')}"
             if self.token_source:
                 raise RateLimited(f"GitHub's rate limit is used up: {advice}")
             raise RateLimited(

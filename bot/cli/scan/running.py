@@ -12,7 +12,7 @@ import click
 from bot.cli.client.ledger import LedgerView, is_served_as_user, open_ledger_view
 from bot.cli.client.targets import ScanTarget
 from bot.cli.output.formatting import format_count, print_safe_text
-from bot.cli.output.times import format_local_time
+from bot.cli.output.times import format_output_time
 from bot.cli.scan.github import ReadOnlyGitHub
 from bot.cli.scan.replica import check_scan_folder
 from bot.cli.scan.repositories import Found, RepositoryFinder
@@ -125,7 +125,7 @@ class ScanClient:
 
                 def show_progress(label: str, done: int, total: int | None) -> None:
                     if github.resume_at > wall_clock():
-                        label += f"; GitHub asks to wait until {format_local_time(github.resume_at, '%H:%M:%S')}"
+                        label += f"; GitHub asks to wait until {format_output_time(github.resume_at, '%H:%M:%S %Z')}"
                     bar.update(task, description=label, completed=done, total=total)
 
                 await session.run(targets, show_progress)
