@@ -7,7 +7,6 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
 
-from bot.dashboard.home.adoption import handle_adoption
 from bot.dashboard.page import (
     BotParts,
     Forbidden,
@@ -23,6 +22,7 @@ from bot.dashboard.review.dropping import handle_drop
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
 from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
+from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
@@ -290,6 +290,7 @@ A handler returns the page to show next, or its path. If it returns a notice or 
 form is shown again.
 """
 CONFIRMATIONS = {
+    "/actions/adopt-and-save": message("ecos now keeps GitHub up to date."),
     "/actions/adopt": message("ecos now keeps GitHub up to date."),
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),

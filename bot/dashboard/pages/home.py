@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.home.adoption import find_plan_to_adopt
 from bot.dashboard.home.failures import count_failures
 from bot.dashboard.home.needs import (
     MAX_ROWS_PER_GROUP,
@@ -21,6 +20,7 @@ from bot.dashboard.signals import (
     build_entry_row,
     build_signal_row,
 )
+from bot.dashboard.starting.adoption import find_plan_to_adopt
 from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan

@@ -17,6 +17,7 @@ from bot.dashboard.proposals.page import (
     read_draft_text,
 )
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
+from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.offers import get_together_choice
 from bot.dashboard.starting.preflight import accept_test_commands
 from bot.dashboard.submitting import (
@@ -164,6 +165,12 @@ async def _accept_tests(form: _Submission) -> str | FormPage:
     await accept_test_commands(form.viewer, form.request)
     outcome = await _save_draft(form)
     return f"{outcome}#preflight" if isinstance(outcome, str) else outcome
+
+
+async def _adopt_and_save(form: _Submission) -> str | FormPage:
+    """Let ecos keep GitHub up to date, and save the edits."""
+    await handle_adoption(form.viewer, form.request)
+    return await _save_draft(form)
 
 
 async def _approve_draft(form: _Submission) -> str:
@@ -326,6 +333,7 @@ async def _write_on_github(form: _Submission, words: str) -> TextId:
 
 
 DRAFT_BUTTONS = {
+    "/actions/adopt-and-save": partial(_handle_form, _adopt_and_save),
     "/actions/approve": partial(_handle_form, _approve_draft),
     "/actions/reject": partial(_handle_form, _reject_draft),
     "/actions/save-draft": partial(_handle_form, _save_draft),

@@ -21,6 +21,7 @@ from bot.dashboard.page import (
 from bot.dashboard.proposals.editor import Editor, Problem, build_editor, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput
+from bot.dashboard.starting.adoption import should_offer_adoption
 from bot.dashboard.starting.offers import get_together_choice
 from bot.dashboard.starting.preflight import describe_preflight
 from bot.dashboard.submitting import format_item_path
@@ -69,6 +70,7 @@ class DraftPage:
     problems: Sequence[Problem]
     together: bool | None = None
     preflight: PageData | None = None
+    offers_adoption: bool = False
     html: str = ""
     """The whole text, or of a split the introduction."""
     issues: Sequence[comment.WrittenIssue] = ()
@@ -158,6 +160,7 @@ async def describe_draft(
         await run_in_thread(_add_saved_split, page, text, parts.pages),
         editor=await run_in_thread(build, text, draft.item, readers, typed),
         preflight=await describe_preflight(viewer, draft.item, parts),
+        offers_adoption=should_offer_adoption(draft.item, viewer, parts),
         problems=problems or await run_in_thread(_list_problems, draft, parts.state, readers),
         revision=find_revision(name, parts.state),
     )

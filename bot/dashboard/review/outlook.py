@@ -28,9 +28,11 @@ from bot.features.merging.selection import (
 from bot.features.merging.texts import explain_caveat, explain_omission
 from bot.features.merging.tools.service import fetch_listing_at_once
 from bot.features.merging.whole_plan import do_checks_count_in_advance
+from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
+from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
@@ -138,6 +140,7 @@ def judge_outlook(
         for caveat in caveats
         if audience.can_see_item(caveat.item)
     ]
+    warnings += _list_reruns_by_hand(taken, rows, state)
     warnings[:0] = [
         MergeNotice(rows[pull].item, _NO_DIFF_TEXT)
         for pull in taken
@@ -256,6 +259,26 @@ def _will_checks_run_again(pull: IssueId, row: PullRow, state: State) -> bool:
         return not do_checks_count_in_advance(pull, state)
     causes = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
     return causes == {CheckFailureCause.DEPENDENCY_MERGED}
+
+
+def _list_reruns_by_hand(
+    taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State
+) -> list[MergeNotice]:
+    """List those of ``taken`` whose merge would wait for a run of CI that only a person can start."""
+    words = message(
+        "has a check that failed without its dependency, and ecos may not run it again. "
+        "Once that is merged, press Re-run on GitHub."
+    )
+    return [
+        MergeNotice(rows[pull].item, words)
+        for pull in taken
+        if rows[pull].checks.failed and _will_checks_run_again(pull, rows[pull], state)
+        # The commit that moves a pin starts CI by itself.
+        if find_pin_stage(pull, rows[pull].head or "", state) is None
+        if any(
+            needs_person_to_rerun(pull, run, state) for run in list_failed_head_runs(pull, state)
+        )
+    ]
 
 
 def _awaits_checks(row: PullRow) -> bool:

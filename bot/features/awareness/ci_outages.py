@@ -10,6 +10,7 @@ from collections.abc import Hashable, Iterable, Iterator
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.frozen import replace
+from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunSnapshot
@@ -18,7 +19,6 @@ from bot.state.feature_tables.ci_runs import (
     CheckFailureCause,
     blame_failure,
     list_failed_head_runs,
-    needs_person_to_rerun,
 )
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.landings import is_held_by_library_branch
@@ -63,12 +63,12 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
                 ].append((pull, run))
     for (rule, _), held_runs in runs_by_cause.items():
         # The line links the first one, which should be one that ecos cannot run again.
-        held_runs.sort(key=lambda pair: (not pair[1].rerun_refused, pair[1].id))
+        held_runs.sort(key=lambda pair: (not needs_person_to_rerun(*pair, state), pair[1].id))
         waiting = tuple(dict.fromkeys(pull for pull, _ in held_runs))
         since = min(work.now, *(run.at for _, run in held_runs))
         figures: tuple[int, ...] = (len(waiting),)
         if rule is AwarenessRuleId.CI_NOT_STARTED:
-            figures += (sum(run.rerun_refused for _, run in held_runs),)
+            figures += (sum(needs_person_to_rerun(pull, run, state) for pull, run in held_runs),)
         yield AwarenessSignal(
             rule=rule,
             item=waiting[0],
@@ -89,7 +89,7 @@ def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> Aware
         ):
             return AwarenessRuleId.BASE_FAILS
         case CheckFailureCause.BASE_PASSED | CheckFailureCause.DEPENDENCY_MERGED if (
-            needs_person_to_rerun(run) and not is_held_by_library_branch(pull, state)
+            needs_person_to_rerun(pull, run, state) and not is_held_by_library_branch(pull, state)
         ):
             return AwarenessRuleId.RERUN
         case _:

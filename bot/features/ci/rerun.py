@@ -25,8 +25,8 @@ from bot.orchestrator.act.write_kind import (
     WritePriority,
     make_item_target,
 )
-from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.reruns import may_rerun_workflows
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action
 from bot.record.inbound import FeatureInbound, Inbound
@@ -40,7 +40,6 @@ from bot.state.feature_tables.ci_runs import (
     list_failed_head_runs,
 )
 from bot.state.feature_tables.landings import is_held_by_library_branch
-from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -76,7 +75,7 @@ class RerunFailedJobs(Action):
 def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
     """Return the workflow runs of ``pull`` that should be re-run, each with the time at which that is due."""
     planned: dict[RerunDue, Instant] = {}
-    if not is_agent_pull(pull, state) or not is_adopted(pull.repo, state):
+    if not may_rerun_workflows(pull, state):
         return planned
     for run in list_failed_head_runs(pull, state):
         if run.kind is not RunKind.WORKFLOW:

@@ -35,6 +35,7 @@ class Problem(StrEnum):
     SIGNATURES_REQUIRED = "signatures-required"
     FORBIDDING_RULE = "forbidding-rule"
     NO_MERGE_METHOD = "no-merge-method"
+    NOT_ADOPTED = "not-adopted"
     LOW_DISK = "low-disk"
     NOT_CHECKED = "not-checked"
 
@@ -45,7 +46,7 @@ class PreflightFinding:
 
     problem: Problem
     subject: str = ""
-    """The repository, profile or folder that has the problem."""
+    """The repository, owner, profile or folder that has the problem."""
     detail: str = ""
     """A name, number or error that the problem's sentence quotes."""
 

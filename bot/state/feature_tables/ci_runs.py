@@ -126,11 +126,6 @@ def list_recent_runs(repo: RepoId, state: State) -> list[RunSnapshot]:
     return [run for run in of_pulls if run.commit in commits] or runs
 
 
-def needs_person_to_rerun(run: RunSnapshot) -> bool:
-    """Whether ecos cannot start ``run`` again: it lacks the right, or it is no workflow of GitHub Actions."""
-    return run.rerun_refused or run.kind is not RunKind.WORKFLOW
-
-
 def blame_failure(run: RunSnapshot) -> CheckFailureCause:
     """Return what caused the failed CI ``run`` of a pull request to fail. No other code decides that."""
     if not run.started:

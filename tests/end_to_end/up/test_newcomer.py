@@ -62,16 +62,18 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories_without_an_
         assert "noor/app" not in accepted.read_text()
         assert "noor/app is tested with" in await submit("/actions/accept-tests", **form)
         await up.says("the accepted test commands")
+        asking = (await browser.get(proposal)).text
+        assert "until you run failed CI again" in asking
+        assert "/actions/adopt-and-save" in asking
+        assert "/actions/adopt" in home
+        allowed = await submit("/actions/adopt-and-save", **form)
+        assert "now keeps GitHub up to date" in allowed
+        assert "keep GitHub up to date" not in allowed
         await submit("/actions/approve", **form, together="yes")
 
         await up.says("/review/noor/core/1")
         assert "2 of 2 ready for review" in (await browser.get("/")).text
         assert (await laptop.run("plan", "core#1"))[1].count("Test passed: make test") == 2
-
-        adoption = parse_form_fields((await browser.get("/")).text, "/actions/adopt")
-        home = await submit("/actions/adopt", **adoption)
-        assert "now keeps GitHub up to date" in home
-        assert "/actions/adopt" not in home
 
     assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
     assert len(re.findall(r"\? \[", up.output)) == 3

@@ -1,5 +1,7 @@
 """Merging in joint runs: CI cannot see an unmerged dependency, and runners skip pull requests that await a merge."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.features.merging.arguments import ListMerge, RequestMerge
@@ -7,6 +9,7 @@ from bot.features.runs.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
+from tests.dashboard.visitor import Visitor
 from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
 from tests.features.merging.joint_runs_harness import request_merge
@@ -16,9 +19,9 @@ from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
 
-def deliver_two(polls):
+def deliver_two(polls, **options):
     """Return a harness and two pull requests. The second was built on the first, and its CI has failed."""
-    harness = JointHarness(polls=polls)
+    harness = JointHarness(polls=polls, **options)
     harness.add(WEB, harness.issue)
     harness.settle()
     first = harness.join(harness.job())
@@ -97,6 +100,22 @@ def test_waiting_merge_links_the_workflow_run_that_ecos_may_not_rerun():
     (row,) = harness.ask(ListMerge(second, only_request=True)).request
     assert row.stage == "waiting"
     assert f"Press Re-run: https://github.com/gerivdb/{WEB}/actions/runs/" in row.note
+
+
+def test_without_an_adoption_review_merge_and_brief_ask_a_person_for_the_rerun():
+    harness, _, _ = deliver_two(polls=True, policy=replace(MERGE_ENABLED_POLICY, adopted=()))
+    anna = Visitor(harness, "anna")
+    plan = f"gerivdb/{harness.plan.replace('#', '/')}"
+    assert "until you run failed CI again" in anna.html(f"/preflight/{plan}")
+    assert "press Re-run on GitHub" in anna.html(f"/review/{plan}")
+
+    request_merge(harness, harness.plan)
+    harness.settle()
+
+    _, waiting = harness.ask(ListMerge(harness.plan, only_request=True)).request
+    assert "Press Re-run: " in waiting.note
+    assert any("Press Re-run: " in line for line in read_brief(harness))
+    assert list_reruns(harness) == []
 
 
 def test_runners_add_no_commits_to_a_joint_pull_request_with_a_pending_merge():

@@ -45,6 +45,7 @@ from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
@@ -53,7 +54,6 @@ from bot.state.feature_tables.ci_runs import (
     CheckFailureCause,
     blame_failure,
     list_failed_head_runs,
-    needs_person_to_rerun,
 )
 from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
@@ -323,7 +323,7 @@ def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     if pinned.stage is MergeStage.WAITING and not is_held_by_library_branch(pinned.pull, state):
         for run in list_failed_head_runs(pinned.pull, state):
             if blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED and needs_person_to_rerun(
-                run
+                pinned.pull, run, state
             ):
                 repository = state.repositories[pinned.pull.repo].snapshot.name
                 address = Markdown(f"{audience.pages}/{repository}/{run.page_path}")

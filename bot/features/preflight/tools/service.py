@@ -23,6 +23,7 @@ from bot.features.preflight.tools.time_limit import run_quick_check
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.handlers import RunService
 from bot.messaging.jsonrpc import Nothing
+from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId
@@ -75,6 +76,7 @@ class PreflightService:
             findings=(
                 *_check_agents(connected, repos, caller),
                 *await _check_github(caller, repos),
+                *_check_adoption(repos, state),
             ),
         )
         if self.machine is None:
@@ -131,6 +133,12 @@ def _check_agents(
     for repo in sorted({*repos} - allowed):
         name = state.repositories[repo].snapshot.name
         yield PreflightFinding(Problem.AGENT_NOT_ALLOWED, str(name))
+
+
+def _check_adoption(repos: Sequence[RepoId], state: State) -> list[PreflightFinding]:
+    unadopted = (state.repositories[repo] for repo in repos if not is_adopted(repo, state))
+    owners = {repository.snapshot.name.owner for repository in unadopted}
+    return [PreflightFinding(Problem.NOT_ADOPTED, owner) for owner in sorted(owners)]
 
 
 async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[PreflightFinding]:

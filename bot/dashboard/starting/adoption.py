@@ -4,9 +4,10 @@ from bot.dashboard.page import BotParts, Request, Viewer
 from bot.dashboard.submitting import authorize_form_item, raise_if_refused, submit_for_decision
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
-from bot.orchestrator.inputs.adoption import find_proposal_issue
+from bot.orchestrator.inputs.adoption import find_proposal_issue, is_adopted
 from bot.record.inbound import DashboardCommandSubmitted
-from bot.vocabulary import Permission
+from bot.state.feature_tables.adoption import find_adoption_stop
+from bot.vocabulary import IssueId, Permission
 
 
 def find_plan_to_adopt(viewer: Viewer, parts: BotParts) -> NamedItem | None:
@@ -15,6 +16,12 @@ def find_plan_to_adopt(viewer: Viewer, parts: BotParts) -> NamedItem | None:
     if plan is None or plan not in viewer.audience.state.items:
         return None
     return name_item(plan, viewer.audience)
+
+
+def should_offer_adoption(plan: IssueId, viewer: Viewer, parts: BotParts) -> bool:
+    """Return whether to ask before the approval of ``plan``. Whoever has ended an adoption is not asked again."""
+    is_decided = is_adopted(plan.repo, parts.state) or find_adoption_stop(plan.repo, parts.state)
+    return viewer.operates and not is_decided
 
 
 async def handle_adoption(viewer: Viewer, request: Request) -> None:
