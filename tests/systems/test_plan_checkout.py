@@ -14,6 +14,7 @@ from bot.lab.runs.lab import OWNER, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_folder
+from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import RepoName
 
@@ -64,3 +65,23 @@ def test_clone_in_an_unusual_folder_is_set_up_and_stays_clean(tmp_path):
     clone = tmp_path / FOLDER_NAME / "api"
     assert (clone / "built files/é").exists()
     assert subprocess.check_output(["git", "status", "--porcelain"], cwd=clone) == b""
+
+
+@pytest.mark.parametrize("name", ["hooks", "modules"])
+def test_link_or_junction_that_a_set_up_leaves_for_git_is_removed_without_its_target(
+    tmp_path, name
+):
+    link = tmp_path / "clone/.git" / name
+    link.parent.mkdir(parents=True)
+    target = tmp_path / "target"
+    target.mkdir()
+    (target / "pre-commit").touch()
+
+    with restore_git_settings([tmp_path / "clone"]):
+        if sys.platform == "win32":
+            subprocess.run(["cmd", "/c", "mklink", "/J", link, target], check=True)
+        else:
+            link.symlink_to(target)
+
+    assert not link.exists()
+    assert (target / "pre-commit").exists()

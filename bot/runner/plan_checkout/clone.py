@@ -10,12 +10,11 @@ from bot.runner.git.clone import BRANCH_PREFIX, ORIGIN_REF_PREFIX
 from bot.runner.git.program import Git, GitFailed, split_nul_separated
 from bot.runner.git.tree import UNFINISHED_OPERATION_FILES
 from bot.runner.plan_checkout.folder import CloneRecord, PlanFolder
-from bot.runner.plan_checkout.generated import GeneratedFiles
+from bot.runner.plan_checkout.generated import GeneratedFiles, format_paths
 from bot.runner.plan_checkout.targets import CloneTarget
 from bot.system.files import remove_tree, replace_file
 from bot.system.terminal import shell_quote
 
-_MAX_NAMED_FILES = 5
 _SETTINGS = {
     "protocol.file.allow": "always",
     "protocol.version": "2",  # Older protocols give out only the commits that have a ref.
@@ -49,8 +48,8 @@ class PersonalClone:
         git = replace(git, environment=environment).with_settings(_SETTINGS)
         return git.in_folder(tree, GIT_CEILING_DIRECTORIES=str(tree.parent))
 
-    async def update(self) -> str:
-        """Bring the clone to its target, and return the words for what has happened."""
+    async def update(self, notes: list[str]) -> str:
+        """Bring the clone to its target, add remarks to ``notes``, and return the words for what has happened."""
         if not (self.path.exists() or self.path.is_symlink()):
             await self._create()
             return "cloned"
@@ -58,7 +57,7 @@ class PersonalClone:
         await self._fetch(self._git)
         branch = await self.check_is_on_plan()
         async with self.generated.reveal():
-            return await self._move_from(branch)
+            return await self._move_from(branch, notes)
 
     def check_is_known(self) -> None:
         if not (self.record.commit and (self.path / ".git").is_dir()):
@@ -118,7 +117,7 @@ class PersonalClone:
         options = ("--quiet", "--prune", "--no-write-fetch-head")
         await git("fetch", *options, "--", str(target.source.path), *refspecs, target.commit)
 
-    async def _move_from(self, branch: str) -> str:
+    async def _move_from(self, branch: str, notes: list[str]) -> str:
         target = self.target
         if branch == target.branch and not await self._has_commits(target.commit, beyond=["HEAD"]):
             is_ahead = await self._has_commits("HEAD", beyond=[target.commit])
@@ -129,7 +128,7 @@ class PersonalClone:
                 self._record_target()
                 return "up to date, with commits of yours" if is_ahead else "up to date"
         await self._check_has_no_own_commits(branch)
-        await self._make_way()
+        await self._make_way(notes)
         old_commit = (await self._git("rev-parse", "HEAD")).strip()
         await self._check_out(self._git)
         if branch != target.branch:
@@ -165,7 +164,7 @@ class PersonalClone:
                 advice = f"`git rebase --onto {onto}` puts them on top of the plan's work"
             raise LeftAlone(f"{branch} has commits of yours. {advice}")
 
-    async def _make_way(self) -> None:
+    async def _make_way(self, notes: list[str]) -> None:
         """Discard the generated files that the update changes, unless it also changes a file that is edited."""
         options = ("-r", "-z", "--name-only", "--ignore-submodules")
         changed = split_nul_separated(
@@ -175,7 +174,7 @@ class PersonalClone:
         # Git itself would bring back a file that the person has deleted.
         if in_the_way := edited.intersection(changed):
             raise _build_overwrite_refusal(sorted(in_the_way))
-        await self.generated.discard(changed)
+        notes += await self.generated.discard(changed)
 
     async def _check_out(self, git: Git) -> None:
         target = self.target
@@ -206,7 +205,5 @@ class PersonalClone:
 
 
 def _build_overwrite_refusal(paths: list[str]) -> LeftAlone:
-    names = ", ".join(paths[:_MAX_NAMED_FILES])
-    if len(paths) > _MAX_NAMED_FILES:
-        names += f" and {len(paths) - _MAX_NAMED_FILES} more"
+    names = format_paths(paths)
     return LeftAlone(f"the update would overwrite your changes to {names}. Stash or move them")

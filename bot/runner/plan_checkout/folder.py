@@ -13,7 +13,8 @@ from bot.system.files import remove_file, replace_file
 from bot.system.locks import FileLock
 
 OWN_FOLDER_NAME = ".ecos-checkout"
-_RECORD_PATH = f"{OWN_FOLDER_NAME}/record.json"
+_RECORD_PATH = f"{OWN_FOLDER_NAME}/.git/record.json"
+"""Git checks out no path with ``.git`` in it, so no commit can bring a record."""
 
 
 @dataclass(slots=True)
@@ -78,6 +79,8 @@ class PlanFolder:
         """Write the files that links need beside the clones, and remove earlier ones. Raises UserMistake."""
         for name in {*self.record.link_files, *texts}:
             file = self.path / name
+            if not file.resolve().is_relative_to(self.path):
+                raise UserMistake(f"{file} leads out of {self.path}: name a new or empty folder")
             if file.exists() and file.read_text("utf-8", "replace") != self.record.link_files.get(
                 name
             ):
@@ -95,14 +98,15 @@ class PlanFolder:
 def choose_default_folder(plan: str, current_folder: Path) -> Path:
     """Return the folder of ``plan`` that contains ``current_folder``, or else one that is named after the plan."""
     parent = current_folder
+    plan_folder = None
     for folder in (current_folder, *current_folder.parents):
         record = _read_record(folder)
         if record and record.plan == plan:
-            return folder
+            plan_folder = folder  # The outermost counts, since a set-up can write into a clone.
         # Inside a project, the clones would get its packages and settings, and could end up in its commits.
         if (record or (folder / ".git").exists()) and not Path.home().is_relative_to(folder):
             parent = folder.parent
-    return parent / plan.partition("/")[2].replace("#", "-")
+    return plan_folder or parent / plan.partition("/")[2].replace("#", "-")
 
 
 @contextmanager
@@ -112,7 +116,7 @@ def open_plan_folder(path: Path, plan: str) -> Iterator[PlanFolder]:
         raise UserMistake(
             f"{path} has files that `ecos checkout` does not know: name a new or empty folder"
         )
-    (path / OWN_FOLDER_NAME).mkdir(parents=True, exist_ok=True)
+    (path / _RECORD_PATH).parent.mkdir(parents=True, exist_ok=True)
     try:
         lock = FileLock(path / OWN_FOLDER_NAME / "lock")
     except BlockingIOError:
@@ -131,5 +135,7 @@ def open_plan_folder(path: Path, plan: str) -> Iterator[PlanFolder]:
 
 def _read_record(folder: Path) -> FolderRecord | None:
     with suppress(OSError, msgspec.DecodeError):
-        return msgspec.json.decode((folder / _RECORD_PATH).read_bytes(), type=FolderRecord)
+        record = msgspec.json.decode((folder / _RECORD_PATH).read_bytes(), type=FolderRecord)
+        if all(is_valid_copy_name(clone.name) for clone in record.clones.values()):
+            return record
     return None

@@ -1,6 +1,7 @@
 """Keeps the files that a set-up has written out of a person's commits, and out of the way of updates.
 
 A file counts as generated only while it has the stamp that the set-up left. After that it is the person's.
+Of tracked files, only manifests, lock files and submodules count, since a person may save others during a set-up.
 """
 
 import re
@@ -8,12 +9,15 @@ import shutil
 from collections.abc import AsyncIterator, Collection, Iterable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
+from itertools import count
 from pathlib import Path
 
 from bot.runner.git.program import Git, split_nul_separated
 from bot.runner.plan_checkout.folder import CloneRecord
 from bot.system.files import allow_long_path, remove_file
+from bot.toolchains.table import is_manifest
 
+_MAX_NAMED_FILES = 5
 _BLOCK_START = b"# Written by the set-up of `ecos checkout`\n"
 _BLOCK_END = b"# End of the set-up's files\n"
 
@@ -26,7 +30,7 @@ class GeneratedFiles:
     git: Git
     record: CloneRecord
     kept_folder: Path
-    """The folder that gets a copy of each file that is discarded."""
+    """The folder that gets the discarded files, in a new numbered folder each time."""
 
     @asynccontextmanager
     async def reveal(self) -> AsyncIterator[None]:
@@ -58,10 +62,20 @@ class GeneratedFiles:
         finally:
             after = await self._stamp_changes()
             self.record.generated = {path: after[path] for path in after.keys() - own_changes}
+            if sources := await self._forget_sources():
+                notes.append(
+                    f"Changed during the set-up, and left as changes of yours: {format_paths(sources)}."
+                )
+            if new_files := await self._list_exclusions():
+                notes.append(
+                    f"New since a set-up began, and ignored through .git/info/exclude: {format_paths(new_files)}."
+                )
             if tracked := await self._list_tracked():
                 await self._run_on_paths("reset", tracked)  # The link of a submodule stages it.
             notes += (
-                f"The set-up has changed {path}. Git is told to overlook that, so it stays out of your commits."
+                f"The set-up has changed {path}. Git is told to overlook that, "
+                "so it stays out of your commits. "
+                "If you edit it, run `ecos checkout` again before you commit."
                 for path in tracked
             )
             for path, stamp in own_changes.items():
@@ -71,24 +85,39 @@ class GeneratedFiles:
                         note += f" `git show {blob[:12]}` prints your version."
                     notes.append(note)
 
-    async def discard(self, paths: Iterable[str]) -> None:
-        """Undo what the set-up did to those of ``paths`` that are generated. A submodule stays as it is."""
+    async def _forget_sources(self) -> list[str]:
+        """Stop counting as generated the tracked files that no package manager owns, and return them."""
+        sources = [
+            path
+            for path in await self._list_tracked()
+            if not (is_manifest(path) or (self.tree / path).is_dir())
+        ]
+        for path in sources:
+            del self.record.generated[path]
+        return sources
+
+    async def discard(self, paths: Iterable[str]) -> list[str]:
+        """Undo what the set-up did to those of ``paths`` that are generated, except submodules. Return the notes."""
         discarded = {
             path for path in self.record.generated.keys() & paths if not (self.tree / path).is_dir()
         }
         if not discarded:
-            return
+            return []
+        folders = (self.kept_folder / str(number) for number in count(1))
+        kept_folder = next(folder for folder in folders if not folder.exists())
         tracked = discarded.intersection(await self._list_tracked())
         for path in discarded:
             # A person may have saved this file while the set-up ran.
-            copy = allow_long_path(self.kept_folder / path)
+            copy = allow_long_path(kept_folder / path)
             copy.parent.mkdir(parents=True, exist_ok=True)
-            remove_file(copy)
             with suppress(FileNotFoundError):
                 shutil.move(allow_long_path(self.tree / path), copy)
             del self.record.generated[path]
         if tracked:
             await self._run_on_paths("checkout", tracked)
+        return [
+            f"What an earlier set-up left as {format_paths(sorted(discarded))} is now in {kept_folder}"
+        ]
 
     async def list_edited(self) -> list[str]:
         """List the tracked files that have changes, staged or not."""
@@ -155,3 +184,11 @@ class GeneratedFiles:
         file.parent.mkdir(exist_ok=True)
         remove_file(file)  # It may be a link.
         file.write_bytes(content)
+
+
+def format_paths(paths: list[str]) -> str:
+    """Name the first few of ``paths``, and count the others."""
+    names = ", ".join(paths[:_MAX_NAMED_FILES])
+    if len(paths) > _MAX_NAMED_FILES:
+        names += f" and {len(paths) - _MAX_NAMED_FILES} more"
+    return names

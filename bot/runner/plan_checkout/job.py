@@ -66,7 +66,7 @@ class PlanCheckout:
                 pull_requests=[*target.heads],
             )
             try:
-                report.message = await clone.update()
+                report.message = await clone.update(report.notes)
                 report.is_current = True
             except LeftAlone as reason:
                 report.message = f"left as it is: {reason}."

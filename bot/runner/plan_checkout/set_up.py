@@ -1,10 +1,8 @@
 """Sets up and links a person's clone, with the job that the runner would use for its tests."""
 
-import os
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, nullcontext
+from collections.abc import Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass
-from pathlib import Path
 
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.commit_tests import CommandFailure, run_set_up
@@ -16,12 +14,11 @@ from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder
-from bot.system.files import is_link, remove_tree, write_script
+from bot.runner.plan_checkout.git_settings import restore_git_settings
+from bot.system.files import remove_tree
 from bot.toolchains.toolchain import LINKS_FOLDER
 
 _OUTSIDE_PREFIX = "../"
-_GIT_SETTINGS_PATTERNS = ("config", "config.worktree", "commondir", "hooks/*")
-"""The files in ``.git`` that can make git start a program."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,16 +44,16 @@ class CloneSetUp:
         await clone.check_is_on_plan()  # The question may have waited for long.
         async with clone.generated.reveal():
             await clone.check_submodules_are_clean(self.surroundings.files.submodules)
-            await self._remove_earlier_link()
+            await self._remove_earlier_link(notes)
             self._write_dependency_files()
             async with clone.generated.watch_set_up(notes):
                 trees = (clone.path, *job.siblings)
-                with _restore_git_settings(trees) if job.profile.has_wrapper else nullcontext():
+                with restore_git_settings(trees) if job.profile.has_wrapper else nullcontext():
                     return await run_set_up(job, self.surroundings)
 
-    async def _remove_earlier_link(self) -> None:
+    async def _remove_earlier_link(self, notes: list[str]) -> None:
         generated = self.clone.generated
-        await generated.discard(await generated.list_edited())
+        notes += await generated.discard(await generated.list_edited())
         remove_tree(self.clone.path / LINKS_FOLDER)
 
     def _write_dependency_files(self) -> None:
@@ -109,38 +106,3 @@ def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
             )
             texts |= {path.removeprefix(_OUTSIDE_PREFIX): link.files[path] for path in paths}
     return texts
-
-
-@contextmanager
-def _restore_git_settings(trees: Sequence[Path]) -> Iterator[None]:
-    """Undo what the block does to the settings and hooks of ``trees``, since git runs outside the wrapper."""
-
-    def read_settings() -> dict[Path, bytes]:
-        folders = (tree / ".git" for tree in trees)
-        files = (
-            file
-            for folder in folders
-            for name in _GIT_SETTINGS_PATTERNS
-            for file in folder.glob(name)
-        )
-        return {
-            file: file.read_bytes() for file in files if file.is_file() and not is_link(file.parent)
-        }
-
-    before = read_settings()
-    scripts = {file for file in before if os.access(file, os.X_OK)}
-    try:
-        yield
-    finally:
-        after = read_settings()
-        for file, _ in after.items() - before.items():
-            remove_tree(file)
-        for file, content in before.items() - after.items():
-            if not file.parent.is_dir() or is_link(file.parent):
-                remove_tree(file.parent)
-                file.parent.mkdir()
-            remove_tree(file)
-            if file in scripts:
-                write_script(file, content)
-            else:
-                file.write_bytes(content)

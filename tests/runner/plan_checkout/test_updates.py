@@ -11,6 +11,7 @@ from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
 from bot.runner.plan_checkout.clone import LeftAlone, PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder, choose_default_folder, open_plan_folder
+from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.runner.plan_checkout.targets import CloneTarget
 from bot.runner.pulls import RemoteRepository
 from tests.runner.git.origin import (
@@ -48,7 +49,7 @@ class Desk:
         return PersonalClone(self.folder, self.folder.register_clone(1, "acme/api", ()), target)
 
     async def update(self, branch=BRANCH):
-        return await (await self.open_clone(branch)).update()
+        return await (await self.open_clone(branch)).update([])
 
     async def generate(self, files):
         """Write ``files`` as a set-up does, and return the notes."""
@@ -164,30 +165,34 @@ async def test_advice_for_own_commits_works_and_keeps_them(desk, branch):
 
 
 async def test_generated_files_stay_out_of_commits_and_block_no_update(desk):
+    commit_files(desk.origin, {"go.mod": "2", "go.sum": "2"})
+    await desk.update()
     write_files(desk.tree, {"build/notes": "mine"})
     await desk.generate(
-        dict.fromkeys(("code", "other", "new", "vendor/lib", "build/[a] b"), "linked")
+        dict.fromkeys(("go.mod", "go.sum", "new", "vendor/lib", "build/[a] b"), "linked")
     )
     desk.run_shell("git add --all")
     assert desk.read_status() == "A  build/notes"
 
-    commit_files(desk.origin, {"code": "3", "new": "3"})
+    commit_files(desk.origin, {"go.mod": "3", "new": "3"})
 
     assert await desk.update() == "updated"
-    assert desk.read_files() == {"code": "3", "new": "3", "other": "linked"}
+    assert desk.read_files().items() >= {"go.mod": "3", "new": "3", "go.sum": "linked"}.items()
     assert desk.read_status() == "A  build/notes"
 
 
 @pytest.mark.long
 async def test_generated_file_is_the_persons_once_they_edit_it(desk):
-    await desk.generate({"code": "linked"})
-    write_files(desk.tree, {"code": "mine"})
-    commit_files(desk.origin, {"code": "3"})
+    commit_files(desk.origin, {"go.mod": "2"})
+    await desk.update()
+    await desk.generate({"go.mod": "linked"})
+    write_files(desk.tree, {"go.mod": "mine"})
+    commit_files(desk.origin, {"go.mod": "3"})
 
     with pytest.raises(LeftAlone):
         await desk.update()
 
-    assert (desk.read_files()["code"], desk.read_status()) == ("mine", "M code")
+    assert (desk.read_files()["go.mod"], desk.read_status()) == ("mine", "M go.mod")
 
 
 @pytest.mark.long
@@ -226,3 +231,63 @@ def test_default_folder_is_the_enclosing_one_of_the_plan_and_never_in_a_project(
 
     assert choose_default_folder(PLAN, tmp_path / "plan/api/src") == tmp_path / "plan"
     assert choose_default_folder(PLAN, tmp_path / "project/src") == tmp_path / "api-1"
+
+
+async def test_source_file_that_is_saved_during_a_set_up_stays_the_persons(desk):
+    await desk.generate({"code": "mine"})
+    assert desk.read_status() == "M code"
+
+    await (await desk.open_clone()).generated.discard(["code"])
+
+    assert desk.read_files()["code"] == "mine"
+
+
+@pytest.mark.long
+async def test_each_discarded_file_is_kept_where_a_note_says(desk):
+    notes = []
+    for text in ("first", "second"):
+        assert "exclude: new." in "".join(await desk.generate({"new": text}))
+        generated = (await desk.open_clone()).generated
+        async with generated.reveal():
+            notes += await generated.discard(["new"])
+
+    copies = [Path(note.partition(" is now in ")[2], "new") for note in notes]
+    assert [copy.read_text() for copy in copies] == ["first", "second"]
+
+
+def test_record_that_comes_with_a_commit_makes_no_plan_folder(tmp_path):
+    with open_plan_folder(tmp_path / "origin/docs", PLAN):
+        run_git_command(tmp_path, "init", "origin")
+    commit_files(tmp_path / "origin", {"docs/page": "1"})
+    run_git_command(tmp_path, "clone", "origin", "theirs")
+
+    assert choose_default_folder(PLAN, tmp_path / "theirs/docs") == tmp_path / "api-1"
+
+
+def test_record_that_names_paths_outside_its_folder_is_not_followed(tmp_path):
+    write_files(tmp_path, {"mine": "x"})
+    with open_plan_folder(tmp_path / "plan", PLAN) as folder:
+        folder.register_clone(1, "acme/api", ()).name = "../elsewhere"
+        folder.record.link_files = {"../mine": "x"}
+        with pytest.raises(UserMistake, match="leads out of"):
+            folder.replace_link_files({})
+
+    assert (tmp_path / "mine").exists()
+    with open_plan_folder(tmp_path / "plan", PLAN) as folder:
+        assert not folder.record.clones
+
+
+async def test_submodule_works_after_a_wrapped_set_up_without_its_settings_and_hooks(desk):
+    add_submodule = f"git -c protocol.file.allow=always submodule add {desk.origin} libs/a"
+    hook = desk.tree / ".git/modules/libs/a/hooks/pre-commit"
+    submodule = desk.tree / "libs/a"
+    for first_step in (add_submodule, "true"):
+        with restore_git_settings([desk.tree]):
+            desk.run_shell(f"{first_step}; git -C libs/a config core.fsmonitor x; touch {hook}")
+            write_files(desk.tree, {"nested/.git": f"gitdir: {desk.origin}/.git"})
+
+        assert "fsmonitor" not in run_git_command(submodule, "config", "--local", "--list")
+        assert run_git_command(submodule, "remote", "get-url", "origin") == str(desk.origin)
+        assert run_git_command(submodule, "status", "--porcelain") == ""
+        assert not hook.exists()
+        assert not (desk.tree / "nested/.git").exists()
