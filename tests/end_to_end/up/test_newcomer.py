@@ -30,7 +30,7 @@ async def open_dashboard(up):
 
 
 @pytest.mark.long
-async def test_newcomer_gets_tested_work_in_two_private_repositories_without_an_adoption(laptop):
+async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
     laptop.install("make", "exit 0")
     laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
     accepted = laptop.folder / "home/.config/ecos/tests.yml"
