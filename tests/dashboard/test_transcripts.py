@@ -151,3 +151,23 @@ def test_page_names_what_was_removed_cut_or_lost(tmp_path):
         assert words in anna.html(harness.path)
     store.prune(harness.log_calls.ports.now() + 31 * DAY)
     assert anna.json(harness.path)["missing_attempts"] == [1, 2, 3]
+
+
+def test_deleted_comment_erases_only_the_transcripts_that_may_quote_it(tmp_path):
+    harness = TranscriptHarness(tmp_path)
+    harness.write(job := harness.job(), "before\n")
+    harness.end(job, FAILED)
+    harness.wait(120_000)
+    comment = harness.act(acts.Comment("anna", WAZAA, job.number, "A password"))
+    harness.settle()
+    harness.write(job := harness.job(), "A password\n")
+    harness.end(job, FAILED)
+    harness.wait(120_000)
+    harness.act(acts.EditComment("anna", comment.id, "Nothing"))
+    harness.settle()
+    harness.reports.save_outputs_in(tmp_path, 0)  # As after a restart.
+
+    harness.act(acts.DeleteComment("anna", comment.id))
+    harness.settle()
+
+    assert [path.read_text() for path in tmp_path.rglob("text.log")] == ["before\n"]

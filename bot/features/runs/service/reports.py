@@ -9,7 +9,8 @@ from bot.bounded_cache import BoundedCache
 from bot.features.runs.service.saved_outputs import SavedOutputs
 from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.frozen import dataclass, replace
-from bot.record.payload import Payload, TextsErased
+from bot.record.inbound import CommentWritten
+from bot.record.payload import Payload, Received, TextsErased
 from bot.record.text import CREW_COMMENT_ID
 from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import Instant, IssueId
@@ -60,6 +61,9 @@ class ReportStore:
 
     def on_entry_folded(self, payload: Payload | None) -> None:
         """Erase saved output together with the texts of its issue."""
+        inbound = payload.inbound if isinstance(payload, Received) else None
+        if self.transcripts and isinstance(inbound, CommentWritten):
+            self.transcripts.note_comment(inbound.item.id, inbound.comment)
         place = payload.place if isinstance(payload, TextsErased) else None
         if place is None or place.comment == CREW_COMMENT_ID:
             return

@@ -10,11 +10,14 @@ import structlog
 
 from bot.features.runs.arguments import AppendTranscript
 from bot.record.plain import from_plain, to_plain
+from bot.record.snapshots import CommentSnapshot
 from bot.record.text import Place
+from bot.state.feature_tables.repairs import MAX_CLOCK_SKEW_MS
 from bot.system.files import remove_tree, replace_file
 from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
-from bot.vocabulary import DAY, Instant, IssueId, RepoId
+from bot.vocabulary import DAY, CommentId, Instant, IssueId, RepoId
 
+MAX_LATER_COMMENTS = 1_000
 _TEXT_FILE = "text.log"
 _RECORD_FILE = "record.json"
 
@@ -47,8 +50,12 @@ class AttemptTranscript:
     is_cut: bool = False
     """Whether it has reached its size limit."""
     has_ended: bool = False
+    later_comments: set[CommentId] = field(default_factory=set)
+    """The comments that are known to be younger than all of its text."""
 
     def may_quote(self, place: Place) -> bool:
+        if place.comment in self.later_comments:
+            return False
         if not place.number:
             return place.repo in (self.issue.repo, *self.sources)
         return IssueId(place.repo, place.number) in (self.issue, self.repaired_pull)
@@ -62,6 +69,7 @@ class TranscriptStore:
         self._limits = limits
         self._free_bytes = 0
         self._pruned_at = Instant(0)
+        self._repaired_pulls: set[IssueId | None] = set()
 
     def list_transcripts(self, issue: IssueId) -> list[AttemptTranscript]:
         """List the transcripts of ``issue``, the oldest first."""
@@ -89,13 +97,32 @@ class TranscriptStore:
         transcript.stream = chunk.stream
         transcript.next_chunk = chunk.number + 1
         transcript.written = now
+        transcript.later_comments.clear()
+        self._repaired_pulls.add(transcript.repaired_pull)
+        self._write_record(transcript)
+
+    def note_comment(self, item: IssueId, comment: CommentSnapshot) -> None:
+        """Note which transcripts are too old to quote ``comment``. Its erasure does not tell its age."""
+        place = Place(item.repo, item.number, comment.id)
+        number = "*" if item in self._repaired_pulls else item.number
+        for transcript in self._read_records(f"{item.repo}/{number}/*"):
+            is_later = comment.created_at > transcript.written + MAX_CLOCK_SKEW_MS
+            has_room = len(transcript.later_comments) < MAX_LATER_COMMENTS
+            if is_later and has_room and transcript.may_quote(place):
+                transcript.later_comments.add(comment.id)
+                with suppress(OSError):  # Then it is erased with the comment.
+                    self._write_record(transcript)
+
+    def _write_record(self, transcript: AttemptTranscript) -> None:
         temporary = self._get_folder(transcript) / "record.new"
         write_private_file(temporary, json.dumps(to_plain(transcript)))
         replace_file(temporary, temporary.with_name(_RECORD_FILE))
 
     def erase(self, place: Place) -> None:
         """Remove the transcripts that may repeat a text at ``place``."""
-        _remove_folder(self._folder / str(place.repo) / str(place.number or ""))
+        for folder in self._list_folders(f"{place.repo}/{place.number or '*'}/*"):
+            if _read_record(folder) is None:
+                _remove_folder(folder)
         for transcript in self._read_records(f"{place.repo if place.number else '*'}/*/*"):
             if transcript.may_quote(place):
                 _remove_folder(self._get_folder(transcript))
@@ -105,6 +132,7 @@ class TranscriptStore:
         limits = self._limits
         transcripts = sorted(self._read_records("*/*/*"), key=lambda row: row.written)
         self._pruned_at = now
+        self._repaired_pulls = {transcript.repaired_pull for transcript in transcripts}
         self._free_bytes = limits.total_bytes - sum(row.size_bytes for row in transcripts)
         for transcript in transcripts:
             is_old = now - transcript.written > limits.days * DAY
@@ -129,8 +157,12 @@ class TranscriptStore:
         return self._folder / str(issue.repo) / str(issue.number) / str(transcript.token)
 
     def _read_records(self, pattern: str) -> Iterator[AttemptTranscript]:
+        return filter(None, map(_read_record, self._list_folders(pattern)))
+
+    def _list_folders(self, pattern: str) -> list[Path]:
         with suppress(OSError):
-            yield from filter(None, map(_read_record, list(self._folder.glob(pattern))))
+            return [*self._folder.glob(pattern)]
+        return []
 
 
 def _read_record(folder: Path) -> AttemptTranscript | None:
