@@ -7,15 +7,20 @@ from html import unescape
 
 import pytest
 
+from bot.dashboard.review import store as notes
+from bot.dashboard.review.remarks import comments
+from bot.dashboard.web import Dashboard
 from bot.features.claims.tools.arguments import Context
-from bot.features.runs.arguments import MAX_CONTEXT_CHARS
+from bot.features.runs.arguments import MAX_CONTEXT_CHARS, PushedWork
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
+from bot.record.clients import AgentAttemptEnding
 from bot.record.comment import split_comment_id
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.repairs import REPAIRS
-from tests.dashboard.night_harness import Work, play_night
-from tests.dashboard.visitor import Visitor, parse_form_fields
+from bot.vocabulary import Permission
+from tests.dashboard.night_harness import NightHarness, Work, play_night
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.claims.repairs.harness import PolledShift
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA
 from tests.features.runs.joint_harness import API, WEB, get_short_item_name
@@ -35,8 +40,8 @@ WORKS = [
 class Tab:
     """A page with the review's form, as a browser submits it."""
 
-    def __init__(self, harness, login="anna", path=None):
-        self.visitor = Visitor(harness, login)
+    def __init__(self, harness, login="anna", path=None, dashboard=None):
+        self.visitor = Visitor(harness, login, dashboard)
         self.load(path or harness.path)
 
     def load(self, path):
@@ -211,9 +216,13 @@ def test_only_the_own_origin_with_rights_sends_or_drops(night):
     assert anna.post(SAVE, **remarks, go="//other.test/").headers["location"] == "/"
     assert anna.post(SAVE, **remarks, **{"remark:{": "Typed"}).status_code == 400
     rita = Tab(night, "rita")
-    rita.visitor.post(SEND, **remarks)
-    assert "You need triage rights" in rita.list_unsent()["Mine"]
-    assert Visitor(night, "tom").post("/actions/drop", **drop).status_code == 403
+    assert rita.visitor.post(SEND, **remarks).status_code == 403
+    assert rita.list_unsent() == {}
+    night.act(acts.SetRole("anna", parse_issue_name(night.pulls[WEB]).repo, "tom", Permission.READ))
+    tom = Tab(night, "tom")
+    tom.visitor.post(SEND, **remarks)
+    assert "You need triage rights" in tom.list_unsent()["Mine"]
+    assert tom.visitor.post("/actions/drop", **drop).status_code == 403
     assert anna.post("/actions/drop", **drop | {"version": "older"}).status_code == 400
     assert (count_requests(night), len(DROPS.of(night.state))) == (0, 0)
 
@@ -273,3 +282,123 @@ def test_remark_posted_with_the_users_token_stays_text_and_is_not_read_back_as_t
     tab.press()
     assert "Open comments" not in tab.html
     assert shift.warnings == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("letter", "unsent_count"), [("a", 0), ("d", 1)], ids=["same", "no room"])
+def test_sending_after_a_stop_starts_the_repair_again(night, letter, unsent_count):
+    tab = Tab(night)
+    for earlier in "abc":
+        tab.type(night.issues[1], earlier * 4_000)
+        tab.press(SEND)
+    job = night.job()
+    tab.visitor.post("/actions/stop", item=f"gerivdb/{night.issues[1].replace('#', '/')}")
+    night.end(job, AgentAttemptEnding.STOPPED)
+    night.settle()
+    assert night.next().job is None
+
+    tab.type(night.issues[1], letter * 4_000)
+    tab.press(SEND)
+
+    assert len(tab.list_unsent()) == unsent_count
+    assert len(list_posted(night)) == count_requests(night) == 3
+    assert [(title, len(rows)) for title, rows in do_repairs(night)] == [("Sum", 3)]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("author", ["person", "whole repair"])
+def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(author):
+    night = play_night([WORKS[0], Work("Sum", API, {"0.py": "total = 0\n"})])
+    pull = parse_issue_name(night.pulls[API])
+    files = {"a.py": "grams = 1\nold = 2\nlate = 3\n"}
+    if author == "person":
+        night.act(acts.Push("anna", pull.repo, pull.number, files))
+    else:
+        night.type("repair", f"gerivdb/{night.pulls[API]}", "Types")
+        job = night.job()
+        joined = night.id(night.join(job, reports=False, files=files))
+        head = night.world.store.issues[joined].branch.head
+        pushed = PushedWork(branch=job.joint.branch, commit=head)
+        night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, delivered=pushed)
+    night.settle()
+    tab = Tab(night)
+    tab.remark_on_line(-1, "3 + late = 3", "Why?")
+    tab.remark_on_line(-1, "2 + old = 2", "Rename")
+    tab.press(SEND)
+
+    requests = REPAIRS.of(night.state)[night.id(night.pulls[API])].requests
+    assert [request.issue for request in requests] == [None, night.id(night.issues[0])]
+
+
+def list_line_numbers(tab, text):
+    """List the new numbers of the lines under which ``text`` stands."""
+    row = r'<td>([0-9]+)</td><td>[^0-9][^\n]*\n<tr class="line-remarks">(?:(?!</tr>).)*'
+    return [*map(int, re.findall(row + text, tab.html, re.DOTALL))]
+
+
+@pytest.mark.long
+def test_remark_is_not_shown_at_another_line_with_the_same_text():
+    start = "return None\n" + "".join(f"step_{number}\n" for number in range(10))
+    files = ({"a.py": start}, {"a.py": f"{start}return None\n"})
+    night = play_night([Work("Weigh", API, files[0]), Work("Sum", API, files[1])])
+    tab = Tab(night)
+    tab.remark_on_line(0, "1 + return None", "Raise")
+    assert list_line_numbers(tab, "Raise") == [1, 1]
+
+
+@pytest.mark.long
+def test_comment_follows_its_shifted_line_although_that_has_a_twin():
+    code = "first\nreturn None\nsecond\nreturn None\n"
+    night = play_night([Work("Weigh", API, {"a.py": code})])
+    pull = parse_issue_name(night.pulls[API])
+    night.act(acts.Review("anna", pull.repo, pull.number, "Raise", True, path="a.py", line=4))
+    night.act(acts.Push("anna", pull.repo, pull.number, {"a.py": f"one\ntwo\n{code}"}))
+    night.settle()
+    assert list_line_numbers(Tab(night), "Raise") == [4, 6]
+
+
+@pytest.mark.long
+def test_notice_names_what_a_remark_on_the_plan_missed_and_the_stopped_plan():
+    night = NightHarness([WORKS[0], WORKS[2]])
+    night.do_next_issue()
+    night.type("stop", f"gerivdb/{night.plan}")
+    tab = Tab(night)
+    tab.type(PLAN, "Types")
+    tab.press(SEND)
+
+    notice = unescape(re.search('class="confirmation".*', tab.html)[0])
+    assert re.search(f"did not go to [a-z/]*{night.issues[1]}:", notice)
+    assert f'ecos release "gerivdb/{night.plan}"' in notice
+
+
+@pytest.mark.long
+def test_full_store_gives_up_only_the_remarks_of_closed_reviews(night, tmp_path, monkeypatch):
+    monkeypatch.setattr(notes, "MAX_NOTES", 1)
+    parts = replace(build_dashboard_parts(night), data_dir=tmp_path)
+    dashboard = Dashboard(SETTINGS, parts, b"key")
+    path = f"/review/gerivdb/{night.pulls[WEB].replace('#', '/')}"
+    anna = Tab(night, path=path, dashboard=dashboard)
+    anna.type(PLAN, "Mine")
+    anna.press()
+    tom = Tab(night, "tom", dashboard=dashboard)
+    tom.type(night.issues[0], "Later")
+
+    refused = tom.visitor.post(SAVE, **tom.form)
+    assert [*anna.list_unsent()] == ["Mine"]
+    assert (refused.status_code, "Later" in refused.text) == (400, True)
+
+    night.does(acts.CloseIssue, "anna", night.pulls[WEB])
+    night.settle()
+    tom.press()
+    assert [*tom.list_unsent()] == ["Later"]
+
+
+@pytest.mark.long
+def test_cache_of_comments_is_limited_by_their_size(night, monkeypatch):
+    monkeypatch.setattr(comments, "MAX_CACHED_CHARS", 7_000)
+    for pull, path in ((night.pulls[API], "a.py"), (night.pulls[WEB], "b.py")):
+        ref = parse_issue_name(pull)
+        night.act(acts.Review("anna", ref.repo, ref.number, "x" * 4_000, True, path=path, line=1))
+    night.settle()
+    remarking = Visitor(night, "anna").json(night.path)["remarking"]
+    assert len(remarking["rows"]) == len(remarking["unread_pulls"]) == 1

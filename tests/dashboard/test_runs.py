@@ -167,8 +167,11 @@ def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothin
     harness = RunHarness()
     rita, applied = Visitor(harness, "rita"), harness.state.applied
     form = {"item": "gerivdb/WAZAA/31", "profile": PROFILE, "text": "Do it in WAZAA"}
-    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file", "/actions/viewed"}):
+    form |= {"review": form["item"], "remark:{}": "Do it again"}
+    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file"}):
         assert rita.post(path, **form).status_code in (403, 404), path
+    for name in ("remarks", "save-remarks", "viewed", "read", "drop"):
+        assert rita.post(f"/actions/{name}", **form).status_code == 403, name
     assert harness.state.applied == applied
 
 

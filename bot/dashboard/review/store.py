@@ -3,6 +3,7 @@
 Notes decide nothing, so they are not in the log. Each is a small private file in the data folder.
 """
 
+import re
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Generic, TypeVar
@@ -16,7 +17,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import make_private_folder, write_private_file
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, ItemState, RepoId
 
 MAX_NOTE_BYTES = 500_000
 MAX_NOTES_PER_VIEWER = 100
@@ -33,12 +34,15 @@ class NoteKind(Generic[Note]):
     """The name of its folder."""
     shape: type[Note]
     """A dataclass whose fields all have defaults."""
+    refusal_when_full: str = ""
+    """If there is one, the notes on open plans never make room, and a new note is refused with it."""
 
 
 class NoteStore:
     """Loads and saves notes. Await nothing between the two, or another request's change may be lost."""
 
     def __init__(self, parts: BotParts) -> None:
+        self._parts = parts
         self._folder = parts.data_dir / "review-notes" if parts.data_dir else None
         self._notes_without_folder = BoundedCache[Path, bytes](MAX_NOTES_PER_VIEWER)
 
@@ -62,7 +66,7 @@ class NoteStore:
             raise Outage(f"cannot read a note of a review: {error}") from error
 
     def save(self, kind: NoteKind[Note], viewer: Viewer, plan: IssueId, note: Note) -> None:
-        """Replace the note of a viewer who is signed in. Raises UserMistake if it is too large, and Outage."""
+        """Replace the note of a viewer who is signed in. Raises UserMistake if it has no room, and Outage."""
         if viewer.user is None or note == self.load(kind, viewer, plan):
             return
         encoded = msgspec.json.encode(note)
@@ -80,21 +84,33 @@ class NoteStore:
             if not path.exists():
                 make_private_folder(self._folder)
                 make_private_folder(path.parent)
-                _make_room(path.parent, f"{viewer.user.id}_*", MAX_NOTES_PER_VIEWER)
-                _make_room(path.parent, "*", MAX_NOTES)
+                self._make_room(
+                    kind, [*path.parent.glob(f"{viewer.user.id}_*")], MAX_NOTES_PER_VIEWER
+                )
+                self._make_room(kind, [*path.parent.iterdir()], MAX_NOTES)
             write_private_file(path.with_suffix(".new"), encoded.decode())
             replace_file(path.with_suffix(".new"), path)
         except OSError as error:
             raise Outage(f"cannot save a note of a review: {error}") from error
 
+    def _make_room(self, kind: NoteKind[Note], paths: list[Path], max_files: int) -> None:
+        """Remove the oldest of ``paths`` until one more fits. Raises UserMistake and OSError."""
+        excess = max(0, len(paths) + 1 - max_files)
+        if kind.refusal_when_full:
+            paths = [path for path in paths if not self._is_plan_open(path)]
+        if len(paths) < excess:
+            raise UserMistake(kind.refusal_when_full)
+        for path in sorted(paths, key=lambda path: path.stat().st_mtime_ns)[:excess]:
+            remove_file(path)
+
+    def _is_plan_open(self, path: Path) -> bool:
+        ids = re.search(r"_([0-9]+)_([0-9]+)\.json$", path.name)
+        if ids is None:
+            return False
+        plan = self._parts.state.items.get(IssueId(RepoId(int(ids[1])), int(ids[2])))
+        return plan is not None and plan.state is ItemState.OPEN
+
 
 def _name_file(kind: NoteKind[Note], viewer: Viewer, plan: IssueId) -> Path:
     assert viewer.user is not None
     return Path(kind.name, f"{viewer.user.id}_{plan.repo}_{plan.number}.json")
-
-
-def _make_room(folder: Path, pattern: str, max_files: int) -> None:
-    """Remove the oldest files that match ``pattern`` until one more fits."""
-    newest_first = sorted(folder.glob(pattern), key=lambda path: -path.stat().st_mtime_ns)
-    for path in newest_first[max_files - 1 :]:
-        remove_file(path)

@@ -5,6 +5,7 @@ from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.remarks.unsent import Line
 from bot.features.checks.review_data import NamedItem, PullReview
 from bot.github.files.patch_lines import list_patch_lines
+from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.vocabulary import IssueId
 
 
@@ -13,10 +14,16 @@ async def find_issue_of_line(
 ) -> NamedItem | None:
     """Return the issue in whose diff ``line`` was shown, or else the one that wrote the line or changed its file.
 
-    The result is None if that fits no issue, or several. Raises Outage.
+    The result is None if that fits several issues, or if the line stays when an issue is dropped: a person
+    wrote it, or a repair of the whole pull request. Raises Outage.
     """
+    deliveries = list_pull_deliveries(pull, parts.state)
+    whole_repairs = {delivery.commit for _, delivery in deliveries if delivery.repairs_whole_pull}
     issues = {
-        delivery.commit: issue.item for issue in review.issues for delivery in issue.deliveries
+        delivery.commit: issue.item
+        for issue in review.issues
+        for delivery in issue.deliveries
+        if delivery.commit not in whole_repairs
     }
     if line.in_commit_diff:
         return issues.get(line.commit)
@@ -24,14 +31,14 @@ async def find_issue_of_line(
         return review.issues[0].item
     fetcher = parts.get_shared(DiffFetcher)
     wanted = line.to_patch_line()
-    by_number = set[NamedItem]()
-    by_text = set[NamedItem]()
-    by_file = set[NamedItem]()
+    by_number = set[NamedItem | None]()
+    by_text = set[NamedItem | None]()
+    by_file = set[NamedItem | None]()
     for commit in (await fetcher.fetch_branch(pull)).commits:
         issue = issues.get(commit.sha)
-        files = (await fetcher.fetch_diff(pull.repo, commit)).files if issue else ()
+        files = (await fetcher.fetch_diff(pull.repo, commit)).files
         file = next((file for file in files if file.filename == line.path), None)
-        if issue and file:
+        if file:
             by_file.add(issue)
             for changed in list_patch_lines(file.patch or ""):
                 if (changed.sign, changed.code) == (wanted.sign, wanted.code):

@@ -19,7 +19,9 @@ from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import GHOST, to_actor, to_instant
 from bot.vocabulary import IssueId, IssueRef
 
-MAX_CACHED_PULLS = 200
+MAX_CACHED_CHARS = 5_000_000
+_ENTRY_CHARS = 1_000
+"""What a cached pull request or comment counts besides its text and path."""
 MAX_COMMENTS_PER_PULL = 100
 CACHE_MS = 30_000
 """For this long GitHub is not asked again, unless ecos hears of a change of the pull request."""
@@ -31,13 +33,19 @@ class PullComments:
     is_complete: bool = False
     version: object = None
 
+    def count_chars(self) -> int:
+        sizes = (_ENTRY_CHARS + len(row.path) + len(row.remark.text) for row in self.rows)
+        return _ENTRY_CHARS + sum(sizes)
+
 
 class CommentFetcher:
     """Keeps the comments of pull requests as last fetched. It checks no rights of viewers."""
 
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._cache = BoundedCache[IssueId, PullComments](MAX_CACHED_PULLS)
+        self._cache = BoundedCache[IssueId, PullComments](
+            MAX_CACHED_CHARS, PullComments.count_chars
+        )
         self._jobs = SharedJobs[None](max_concurrent=4)
 
     def get_comments(self, pull: IssueId) -> PullComments:
@@ -88,6 +96,7 @@ async def _describe_comment(
         comment=comment.id,
         url=f"{operator.ports.pages}/{ref.repo}/pull/{ref.number}#discussion_r{comment.id}",
         path=comment.path,
+        current_number=comment.line,
         is_outdated=line is not None and comment.line is None,
         may_pass_on=passage.origin == "maintainer" and is_by_person(body),
     )

@@ -15,7 +15,7 @@ from bot.record.plain import to_plain
 async def _handle_send(viewer: Viewer, request: Request) -> FormNotice:
     assert viewer.user is not None
     async with request.parts.get_shared(build_sending_locks)[viewer.user.id]:
-        unsent = save_typed_remarks(viewer, request)
+        unsent = await save_typed_remarks(viewer, request)
         notice = await RemarkSender(unsent).send_remarks()
     return FormNotice(
         notice, _build_return_path(unsent, request, "remarks" if unsent.load() else "")
@@ -25,7 +25,7 @@ async def _handle_send(viewer: Viewer, request: Request) -> FormNotice:
 async def _handle_save(viewer: Viewer, request: Request) -> str | FormPage:
     """Save the boxes, and go where the pressed button says. A script gets the new list of remarks instead."""
     form = request.form
-    unsent = save_typed_remarks(viewer, request)
+    unsent = await save_typed_remarks(viewer, request)
     if "in_background" in form:
         return FormPage("review/unsent.html", "", {"remarking": to_plain(describe_unsent(unsent))})
     if "go" in form:

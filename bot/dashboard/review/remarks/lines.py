@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from bot.dashboard.page import PageData
-from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine, find_same_line
+from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine
 
 _SIGNS = {"added": "+", "removed": "-", "context": " "}
 
@@ -21,7 +21,10 @@ def index_lines(file: PageData) -> dict[PatchLine, int]:
 def place_remarks(
     rows: Iterable[PageData], diff: PageData, file: PageData
 ) -> dict[int, list[PageData]]:
-    """Return the ``RemarkRow``s that are on lines of ``file``, by the index of that line's row."""
+    """Return the ``RemarkRow``s that are on lines of ``file``, by the index of that line's row.
+
+    Number and text must both match, since a file may have the same text in many places.
+    """
     placed: dict[int, list[PageData]] = {}
     indexes = None
     for row in rows:
@@ -30,8 +33,11 @@ def place_remarks(
             continue
         if row["is_outdated"] and line["commit"] != diff["commit"]:
             continue
+        is_other_commit = line["commit"] != diff["commit"]
+        number = (row["current_number"] if is_other_commit else None) or line["number"]
         indexes = indexes or index_lines(file)
-        wanted = PatchLine("-" if line["on_base"] else "+", line["number"], line["code"])
-        if found := find_same_line(wanted, indexes):
-            placed.setdefault(indexes[found], []).append(row)
+        for sign in ("-",) if line["on_base"] else ("+", " "):
+            index = indexes.get(PatchLine(sign, number, line["code"]))
+            if index is not None:
+                placed.setdefault(index, []).append(row)
     return placed

@@ -19,6 +19,8 @@ class RemarkRow:
     url: str = ""
     path: str = ""
     """The file of a comment, which may be on no line."""
+    current_number: int | None = None
+    """The number that a comment's line now has in the whole diff."""
     is_outdated: bool = False
     may_pass_on: bool = False
 

@@ -6,15 +6,14 @@ from dataclasses import dataclass, field, replace
 
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.blame import find_issue_of_line
-from bot.dashboard.review.remarks.showing import list_sent_remarks
-from bot.dashboard.review.remarks.unsent import Remark, UnsentRemarks
+from bot.dashboard.review.remarks.notices import describe_sending
+from bot.dashboard.review.remarks.showing import map_sent_remarks
+from bot.dashboard.review.remarks.unsent import NO_RIGHT, Remark, UnsentRemarks
 from bot.dashboard.submitting import find_item_by_path, raise_if_refused, submit_for_decision
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import NamedItem, PullReview
-from bot.features.claims.messages import PlanStillStopped
-from bot.features.claims.repairs.commands import RepairStopsMerge, RepairWaits
 from bot.features.claims.repairs.remarks import RemarksSubmitted, SentRemark
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.record.message import Message
@@ -31,27 +30,11 @@ MAX_CHARS_PER_REPAIR = 16_000
 _ENTRY_CHARS = 300
 """What a remark takes there besides its text, path and code."""
 
-_SENT = message("Your remarks are sent. The agents get them with their next attempt.")
 _NOTHING_TO_SEND = message("No remark is left to send.")
-_SOME_REFUSED = message(
-    "Not all remarks were sent. The others are still here, each with the reason."
-)
-_NOTICES: dict[type[Message], str] = {
-    RepairStopsMerge: message(
-        "Your remarks are sent. That stops the merge of their pull requests."
-    ),
-    RepairWaits: message(
-        "Your remarks are sent, but an issue has used up its time or money. Answer its question to go on."
-    ),
-    PlanStillStopped: message(
-        "Your remarks are sent, but the plan is stopped. ecos release PLAN lets it go on."
-    ),
-}
 _TOO_LONG = message("A remark may have 4,000 characters. Shorten it.")
 _TOO_MUCH = message("One repair cannot take more remarks. Send this one after that repair.")
 _NO_PULL = message("Its pull request is closed or merged, or no agent can repair it.")
 _NO_ISSUE = message("Its issue is closed, dropped, or no longer in this pull request.")
-_NO_RIGHT = message("You need triage rights in each repository that this remark goes to.")
 _NO_ANSWER = message("GitHub or a part of ecos does not answer. Try again in a minute.")
 
 
@@ -61,8 +44,27 @@ class _Batch:
 
     waiting: list[Remark]
     """The remarks that its repairs will have, also the earlier ones."""
-    remarks: dict[Remark, SentRemark] = field(default_factory=dict)
+    request_keys: dict[Remark, str]
+    """The keys of the earlier ones."""
+    renewed_keys: set[str] = field(default_factory=set)
+    origins: list[Remark] = field(default_factory=list)
+    """The unsent remarks that it stands for."""
+    remarks: list[SentRemark] = field(default_factory=list)
     texts: list[Text] = field(default_factory=list)
+
+    def renew_requests(self, remarks: list[Remark]) -> None:
+        self.renewed_keys.update(filter(None, map(self.request_keys.get, remarks)))
+
+    def require_room(self, remark: Remark) -> None:
+        """Raise UserMistake if a repair has no room for ``remark``, and ask again for that repair, which makes room."""
+        if remark in self.waiting:
+            return
+        remarks = [*self.waiting, remark]
+        for issue in dict.fromkeys(other.issue for other in remarks):
+            of_repair = [other for other in remarks if other.issue in ("", issue)]
+            if sum(map(_count_chars, of_repair)) > MAX_CHARS_PER_REPAIR:
+                self.renew_requests(of_repair)
+                raise UserMistake(_TOO_MUCH)
 
 
 def build_sending_locks(parts: BotParts) -> defaultdict[UserId, asyncio.Lock]:
@@ -82,9 +84,11 @@ class RemarkSender:
         self._pulls = {
             _format_path(pull.item): pull for pull in review.pull_requests if pull.repairable
         }
+        self._unreachable = [pull.item for pull in review.pull_requests if not pull.repairable]
+        self._unreachable += [issue.item for issue in review.missing]
         self._batches: dict[IssueId, _Batch] = {}
         self._refusals: dict[Remark, str] = {}
-        self._notice = _SENT
+        self._answers: list[Message] = []
 
     async def send_remarks(self) -> str:
         """Send all unsent remarks, and return the sentence that tells the viewer how that went."""
@@ -100,12 +104,15 @@ class RemarkSender:
             try:
                 await self._submit_batch(pull, batch)
             except (UserMistake, Outage) as error:
-                self._refusals |= dict.fromkeys(batch.remarks, _explain_error(error))
+                self._refusals |= dict.fromkeys(batch.origins, _explain_error(error))
         sent = remarks.keys() - self._refusals.keys()
         # Another tab may have saved a remark meanwhile.
         left = (remark for remark in self._unsent.load() if remark not in sent)
         self._unsent.save({remark: self._refusals.get(remark, "") for remark in left})
-        return _SOME_REFUSED if self._refusals else self._notice
+        missed = self._unreachable if any(not remark.pull for remark in sent) else []
+        return describe_sending(
+            self._answers, missed, self._viewer, has_refusals=bool(self._refusals)
+        )
 
     async def _add_remark(self, remark: Remark) -> None:
         """Add ``remark`` to the batch of each of its pull requests, or to none. Raises UserMistake and Outage."""
@@ -118,22 +125,25 @@ class RemarkSender:
         thread = pulls[0] if remark.pull else self._unsent.plan
         for item in (thread, *pulls):
             if not (await self._viewer.role(item.repo)).is_at_least(Permission.TRIAGE):
-                raise UserMistake(_NO_RIGHT)
+                raise UserMistake(NO_RIGHT)
         issue = await self._find_joined_issue(remark, pulls[0], self._pulls[paths[0]])
         line = replace(remark.line, in_commit_diff=False) if remark.line else None
-        additions = {}
-        for pull, path in zip(pulls, paths, strict=True):
-            waiting = self._get_batch(pull).waiting
-            routed = Remark(path, issue, line, remark.text)
-            if routed not in waiting:
-                _check_room([*waiting, routed])
-                additions[pull] = routed
-        for pull, routed in additions.items():
-            is_posted = pull == pulls[0] and not remark.is_on_github
+        routes = {
+            pull: Remark(path, issue, line, remark.text)
+            for pull, path in zip(pulls, paths, strict=True)
+        }
+        for pull, routed in routes.items():
+            self._get_batch(pull).require_room(routed)
+        for pull, routed in routes.items():
             batch = self._get_batch(pull)
+            batch.origins.append(remark)
+            if routed in batch.waiting:
+                batch.renew_requests([routed])
+                continue
+            is_posted = pull == pulls[0] and not remark.is_on_github
             batch.waiting.append(routed)
-            batch.remarks[remark] = self._build_sent_remark(
-                routed, pull, thread if is_posted else None
+            batch.remarks.append(
+                self._build_sent_remark(routed, pull, thread if is_posted else None)
             )
 
     async def _find_joined_issue(self, remark: Remark, pull: IssueId, review: PullReview) -> str:
@@ -156,8 +166,9 @@ class RemarkSender:
 
     def _get_batch(self, pull: IssueId) -> _Batch:
         if pull not in self._batches:
-            rows = list_sent_remarks(pull, self._viewer, self._parts.state)
-            self._batches[pull] = _Batch([row.remark for row in rows])
+            rows = map_sent_remarks(pull, self._viewer, self._parts.state)
+            keys = {row.remark: key for key, row in rows.items()}
+            self._batches[pull] = _Batch([row.remark for row in rows.values()], keys)
         return self._batches[pull]
 
     def _build_sent_remark(
@@ -182,28 +193,23 @@ class RemarkSender:
 
     async def _submit_batch(self, pull: IssueId, batch: _Batch) -> None:
         assert self._viewer.user is not None
-        if not batch.remarks:
+        if not (batch.remarks or batch.renewed_keys):
             return
-        inbound = RemarksSubmitted(pull, self._viewer.user, tuple(batch.remarks.values()))
+        inbound = RemarksSubmitted(
+            pull, self._viewer.user, tuple(batch.remarks), tuple(sorted(batch.renewed_keys))
+        )
         answers = await submit_for_decision(self._parts, inbound, *batch.texts)
         raise_if_refused(answers, pull, self._viewer)
-        for answer in answers:
-            self._notice = _NOTICES.get(type(answer), self._notice)
+        self._answers += answers
 
 
 def _is_removed(commit: str, state: State) -> bool:
     return any(commit in removed.commits for removed in REMOVED_WORK.of(state).values())
 
 
-def _check_room(remarks: list[Remark]) -> None:
-    """Raise UserMistake if the remarks on an issue and those on its whole pull request are too much for one repair."""
-    chars_by_issue = defaultdict[str, int](int)
-    for remark in remarks:
-        place = remark.line.path + remark.line.code if remark.line else ""
-        chars_by_issue[remark.issue] += _ENTRY_CHARS + len(place) + len(remark.text)
-    shared_chars = chars_by_issue.pop("", 0)
-    if shared_chars + max(chars_by_issue.values(), default=0) > MAX_CHARS_PER_REPAIR:
-        raise UserMistake(_TOO_MUCH)
+def _count_chars(remark: Remark) -> int:
+    place = remark.line.path + remark.line.code if remark.line else ""
+    return _ENTRY_CHARS + len(place) + len(remark.text)
 
 
 def _explain_error(error: UserMistake | Outage) -> str:

@@ -1,11 +1,12 @@
 """Collects the remarks and comments for a page of a review, and the warnings for the page of a merge."""
 
 import asyncio
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.dashboard.page import BotParts, Request, Viewer
+from bot.dashboard.review.branches import MAX_FETCHED_PULLS
 from bot.dashboard.review.proofs import may_read_code
 from bot.dashboard.review.remarks.comments import CommentFetcher
 from bot.dashboard.review.remarks.rows import Remarking, RemarkRow
@@ -20,10 +21,9 @@ from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission
 
-MAX_AWAITED_PULLS = 8
 COMMENTS_TIMEOUT_SECONDS = 5.0
 SHORT_COMMENTS_TIMEOUT_SECONDS = 0.2
-"""A page with more than ``MAX_AWAITED_PULLS`` waits only this long. The fetches go on for its next load."""
+"""A page with more than ``MAX_FETCHED_PULLS`` waits only this long. The fetches go on for its next load."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ async def describe_remarks(
         return remarking
     readable = [pull for pull in pulls if await may_read_code(pull.repo, viewer)]
     fetcher = request.parts.get_shared(CommentFetcher)
-    is_small = len(readable) <= MAX_AWAITED_PULLS
+    is_small = len(readable) <= MAX_FETCHED_PULLS
     timeout = COMMENTS_TIMEOUT_SECONDS if is_small else SHORT_COMMENTS_TIMEOUT_SECONDS
     with suppress(TimeoutError, Outage):
         await wait_for(asyncio.gather(*map(fetcher.refresh_comments, readable)), timeout)
@@ -54,7 +54,7 @@ async def describe_remarks(
         )
         if may_ask:
             remarking.open_pulls.append(path)
-            remarking.rows += list_sent_remarks(pull, viewer, state)
+            remarking.rows += map_sent_remarks(pull, viewer, state).values()
         comments = fetcher.get_comments(pull)
         if not comments.is_complete:
             remarking.unread_pulls.append(path)
@@ -75,8 +75,9 @@ def describe_unsent(unsent: UnsentRemarks) -> Remarking:
     return Remarking(review=format_item_path(unsent.viewer, unsent.plan), rows=rows)
 
 
-def list_sent_remarks(pull: IssueId, viewer: Viewer, state: State) -> Iterator[RemarkRow]:
-    """Yield the remarks on ``pull`` that no repair has answered yet."""
+def map_sent_remarks(pull: IssueId, viewer: Viewer, state: State) -> dict[str, RemarkRow]:
+    """Return the remarks on ``pull`` that no repair has answered yet, by the keys of their requests."""
+    rows = {}
     words = viewer.audience.words
     for request in list_open_repair_requests(pull, state):
         wish = request.wish
@@ -93,7 +94,8 @@ def list_sent_remarks(pull: IssueId, viewer: Viewer, state: State) -> Iterator[R
             )
         issue = format_item_path(viewer, request.issue) if request.issue else ""
         remark = Remark(format_item_path(viewer, pull), issue, line, read_span(wish.words, words))
-        yield RemarkRow(kind="sent", remark=remark, by=wish.by.login)
+        rows[request.key] = RemarkRow(kind="sent", remark=remark, by=wish.by.login)
+    return rows
 
 
 def count_unsent_remarks(

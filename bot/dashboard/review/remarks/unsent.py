@@ -5,20 +5,22 @@ its own page: it undoes nothing that another tab did, and posting it twice does 
 """
 
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Annotated
 
 import msgspec
 
-from bot.dashboard.page import BotParts, Request, Viewer
+from bot.dashboard.page import BotParts, Forbidden, Request, Viewer
 from bot.dashboard.review.store import NoteKind, NoteStore
 from bot.dashboard.submitting import PageOutdated, find_item_by_path
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, Permission
 
 MAX_UNSENT_REMARKS = 200
+NO_RIGHT = message("You need triage rights in each repository that this remark goes to.")
 BOX_PREFIX = "remark:"
 _PICKED_LINE_BOX = "line_remark"
 
@@ -57,7 +59,13 @@ class _Note:
     remarks: tuple[tuple[Remark, str], ...] = ()
 
 
-_NOTE_KIND = NoteKind("remarks", _Note)
+_NOTE_KIND = NoteKind(
+    "remarks",
+    _Note,
+    message(
+        "Too many open reviews have unsent remarks. Send or remove those of another review first."
+    ),
+)
 
 
 @dataclass(frozen=True)
@@ -93,12 +101,23 @@ class UnsentRemarks:
         self.save(kept)
 
 
-def save_typed_remarks(viewer: Viewer, request: Request) -> UnsentRemarks:
+async def save_typed_remarks(viewer: Viewer, request: Request) -> UnsentRemarks:
     """Store what was typed into the form of a review. Each of its buttons does this first."""
     plan = find_item_by_path(viewer, request.form.get("review", ""))
     unsent = UnsentRemarks(request.parts, viewer, plan)
-    unsent.change(_list_edits(request.form))
+    edits = [*_list_edits(request.form)]
+    first = next((after for _, after in edits if after.text), None)
+    if first and not unsent.load():
+        await _require_triage(viewer, find_item_by_path(viewer, first.pull) if first.pull else plan)
+    unsent.change(edits)
     return unsent
+
+
+async def _require_triage(viewer: Viewer, item: IssueId) -> None:
+    """Raise Forbidden for a mere reader, whose notes would take the room of others."""
+    with suppress(Outage):  # What is typed meanwhile must not be lost, and sending asks again.
+        if not (await viewer.role(item.repo)).is_at_least(Permission.TRIAGE):
+            raise Forbidden(NO_RIGHT)
 
 
 def _list_edits(form: Mapping[str, str]) -> Iterator[tuple[Remark, Remark]]:

@@ -51,6 +51,8 @@ class RemarksSubmitted(FeatureInbound):
     item: IssueId
     by: Actor
     remarks: tuple[SentRemark, ...]
+    renewed_keys: tuple[str, ...] = ()
+    """The open requests that the person makes again, since their repair may have been stopped or given up."""
 
 
 def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:
@@ -60,13 +62,16 @@ def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:
     pull = inbound.item
     if refusal := _find_refusal(inbound, situation):
         return Decision((TerminalCommandAnswered((refusal,)),))
-    requests = _build_requests(inbound, situation)
+    renewed = _list_renewed_requests(inbound, situation.known)
+    requests = [replace(request, written=situation.now) for request in renewed]
+    requests += _build_requests(inbound, situation)
     facts: list[Fact] = []
     messages: list[Message] = []
     for issue in dict.fromkeys(request.issue for request in requests):
         repair = get_repair_state(pull, situation.known)
         of_issue = (request for request in requests if request.issue == issue)
-        repair = replace(repair, requests=(*repair.requests, *of_issue))
+        kept = (old for old in repair.requests if old.issue != issue or old not in renewed)
+        repair = replace(repair, requests=(*kept, *of_issue))
         answer = admit_request(pull, repair, situation, login=inbound.by.login, readers=pull.repo)
         facts += answer.facts
         messages += filter(None, [answer.message])
@@ -86,6 +91,11 @@ def _find_refusal(inbound: RemarksSubmitted, situation: Situation) -> Message | 
     return None if takes_remarks(inbound.item, situation.known) else RepairRefused(inbound.item)
 
 
+def _list_renewed_requests(inbound: RemarksSubmitted, state: State) -> list[Request]:
+    requests = get_repair_state(inbound.item, state).requests
+    return [request for request in requests if request.key in inbound.renewed_keys]
+
+
 def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Request]:
     requests = []
     for position, remark in enumerate(inbound.remarks):
@@ -103,7 +113,9 @@ def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Req
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, RemarksSubmitted):
-        for item in sorted({remark.issue or inbound.item for remark in inbound.remarks}):
+        issues = {remark.issue for remark in inbound.remarks}
+        issues |= {request.issue for request in _list_renewed_requests(inbound, state)}
+        for item in sorted({inbound.item, *filter(None, issues)}):
             yield from list_request_read_keys(item, inbound.item, state)
 
 

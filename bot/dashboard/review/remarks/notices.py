@@ -1,0 +1,58 @@
+"""Words the notice that tells a viewer what became of the remarks that they sent."""
+
+from collections.abc import Sequence
+
+from bot.dashboard.page import Viewer
+from bot.dashboard.translation import Translations, message
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.review_data import NamedItem
+from bot.features.claims.messages import PlanStillStopped
+from bot.features.claims.repairs.commands import RepairStopsMerge, RepairWaits
+from bot.record.message import Message
+from bot.work.stops import find_stopped_plan
+
+MAX_NAMED_ITEMS = 5
+"""The notice must fit into a cookie."""
+
+_SENT = message("Your remarks are sent. The agents get them with their next attempt.")
+_SOME_REFUSED = message(
+    "Not all remarks were sent. The others are still here, each with the reason."
+)
+_NOTICES: dict[type[Message], str] = {
+    RepairStopsMerge: message(
+        "Your remarks are sent. That stops the merge of their pull requests."
+    ),
+    RepairWaits: message(
+        "Your remarks are sent, but an issue has used up its time or money. Answer its question to go on."
+    ),
+    PlanStillStopped: message(
+        "Your remarks are sent, but the plan is stopped. ecos release %(plan)s lets it go on."
+    ),
+}
+_MISSED = message(
+    "Your remark on the plan did not go to %(items)s: only the open pull requests of agents get it."
+)
+
+
+def describe_sending(
+    answers: Sequence[Message], missed: Sequence[NamedItem], viewer: Viewer, *, has_refusals: bool
+) -> str:
+    """Return the translated notice. ``missed`` is the work that a remark on the plan did not reach."""
+    audience = viewer.audience
+    translate = Translations(audience.state.policy.language).gettext
+    outcome = _SENT
+    plan = ""
+    for answer in answers:
+        outcome = _NOTICES.get(type(answer), outcome)
+        if isinstance(answer, PlanStillStopped):
+            stopped = find_stopped_plan(answer.item, audience.work) or answer.item
+            item = name_item(stopped, audience)
+            plan = f'"{item.repository}#{item.number}"'
+    notice = translate(_SOME_REFUSED if has_refusals else outcome) % {"plan": plan}
+    if not missed:
+        return notice
+    names = [item.name for item in missed[:MAX_NAMED_ITEMS]]
+    if len(missed) > len(names):
+        names.append("…")
+    warning = translate(_MISSED) % {"items": ", ".join(names)}
+    return f"{notice} {warning}"
