@@ -37,7 +37,7 @@ def test_pasted_plan_is_previewed_and_a_double_click_splits_it_once():
     assert anna.post(ROUTE, **form).headers["location"] == page
 
     assert len(harness.world.store.issues) == issue_count + 1
-    assert anna.json(page)["buttons"]["proposal"] == f"/drafts/{draft}"
+    assert page == f"/drafts/{draft}"
     assert "Show the balance" in anna.html(f"/drafts/{draft}")
 
 

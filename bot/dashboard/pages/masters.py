@@ -32,6 +32,8 @@ from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import list_plan_signals
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
+from bot.features.awareness.stage.position import PlanCondition
+from bot.features.claims.barriers import find_policy_barrier
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.record.plain import to_plain
@@ -71,10 +73,11 @@ async def show_plan(viewer: Viewer, request: Request) -> PageData:
     if "needs" in data:
         needs = await add_viewer_actions(data["needs"], viewer, request.parts)
         data = data | {"needs": to_plain(needs)}
-    if "has_work_to_run" in data:
-        buttons = await offer_buttons(viewer, item, has_work_to_run=data["has_work_to_run"])
-        data = data | {"buttons": buttons}
     card = StageCard() if as_of else await build_stage_card(viewer, request.parts, item)
+    if "has_work_to_run" in data:
+        has_work = data["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
+        buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
+        data = data | {"buttons": buttons}
     base_tests = list_base_test_notices(viewer, request.parts) if card.stage else []
     data = {**data, **to_plain(card), "base_tests": to_plain(base_tests)}
     start = (
@@ -286,6 +289,15 @@ async def _compute_cached_plan_page(
     return await request.parts.get_shared(PageCache).get_or_compute(
         (cache_key, item, as_of), viewer, compute, kind
     )
+
+
+def _is_all_under_way(plan: IssueId, card: StageCard, viewer: Viewer) -> bool:
+    """Tell whether agents work on ``plan``, and may take the rest of it without a press of Run."""
+    if card.stage is None or card.stage.condition is not PlanCondition.AT_WORK:
+        return False
+    work = viewer.audience.work
+    waiting = list_issues_to_request(plan, work)
+    return not any(find_policy_barrier(issue, work.state) for issue in waiting)
 
 
 def _parse_master_and_time(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:

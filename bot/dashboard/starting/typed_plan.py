@@ -13,12 +13,14 @@ from bot.dashboard.page import BotParts, FormPage, Request, Viewer
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
+from bot.features.drafts.table import list_open_drafts
 from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview, split_repository_names
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.typed import prepare_typed_plan
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
 from bot.features.split.names import can_file_issues
 from bot.github.writes.marker import hash_text
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import DashboardCommandSubmitted
 
 TYPED_PLAN_ROUTE = "/actions/new-plan"
@@ -62,7 +64,7 @@ async def may_type_plan(viewer: Viewer) -> bool:
 
 
 async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
-    """Show what the typed text would become, or have it split and return the path of its master issue."""
+    """Show what the typed text would become, or have it split and return the path of its proposal."""
     names = split_repository_names(request.form.get("repositories", ""))
     typed = TypedPlan(request.form.get("text", ""), names)
     try:
@@ -100,7 +102,8 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
         await calls.submit_and_await_decision(
             DashboardCommandSubmitted(item, viewer.user, ("split",))
         )
-    return f"/issues/{home}/{item.number}"
+    splits = [*list_open_drafts(item, request.parts.state, DraftPurpose.SPLIT)]
+    return f"/drafts/{splits[-1]}" if splits else f"/issues/{home}/{item.number}"
 
 
 def _show_box(
