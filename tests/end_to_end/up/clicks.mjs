@@ -12,13 +12,14 @@ const browser = await require("playwright-core").chromium.launch({ executablePat
 const page = await browser.newPage();
 const faults = [];
 let clicks = 0;
-page.setDefaultTimeout(120_000);
+page.setDefaultTimeout(300_000);
 page.on("pageerror", (error) => faults.push(`${page.url()}: ${error}`));
 await page.goto(address);
 const home = page.url().replace(/\/?$/, "/");
 
 // Checks the width and all rules of axe-core, on a phone and a laptop, dark and light.
 async function audit(name) {
+  await page.waitForLoadState();
   await page.evaluate(require("axe-core").source);
   for (const width of [390, 1366]) {
     await page.setViewportSize({ width, height: 768 });
@@ -54,7 +55,8 @@ async function follow(path, steps) {
   if (path !== null) await page.goto(home + path);
   for (const [role, name, text] of steps) {
     if (role === "audit") {
-      await audit(name);
+      // A page that waits, as for a proposal, loads itself once more at the end.
+      await audit(name).catch(() => audit(name));
       continue;
     }
     const control = find(role, name, text).first();

@@ -89,8 +89,8 @@ def install_diary_agent(laptop):
         build_issue("N2", "Draw a chart", "Show them.", repository="app", needs=["N1"], **source),
         build_issue("N3", "Play a tune", "Celebrate.", repository="app", needs=["N2"], **source),
     )
-    criterion = {"number": 1, "status": "met", "place": "%s:1"}
-    verdict = json.dumps({"criteria": [criterion], "findings": []})
+    criteria = [{"number": number, "status": "met", "place": "%s:1"} for number in (1, 2)]
+    verdict = json.dumps({"criteria": criteria, "findings": []})
     programs = laptop.folder / "bin"
     for program in ("cat", "grep", "head"):
         (programs / program).symlink_to(shutil.which(program))
@@ -102,7 +102,7 @@ def install_diary_agent(laptop):
         if [ -z "$answer" ]; then printf %s "$prompt" | scripted-agent
         elif [ -f core/store.py ]; then echo '{{"findings": []}}' > "$answer"
         elif [ -d core ]; then printf %s {shlex.quote(proposal)} > "$answer"
-        else for file in *.py; do printf '{verdict}' "$file" > "$answer"; done
+        else for file in *.py; do printf '{verdict}' "$file" "$file" > "$answer"; done
         fi""",
     )
     laptop.scripts.set("noor/core#2", Step(write={"store.py": 'rows = []\nunit = "grams"\n'}))
@@ -125,7 +125,6 @@ async def approve_edited_proposal(browser):
         ("audit", "sentence"),
         ("button", "Propose issues"),
         ("audit", "planning"),
-        ("link", "Review the proposed"),
         ("textbox", "Title of N2", "Draw a bar chart"),
         ("audit", "proposal"),
         ("button", "Approve"),
@@ -182,7 +181,11 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(
         laptop.up(answers=["", "", ""], PYTHONPATH=str(installed)) as up,
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
+        laptop.scripts.hold_agents(is_held=True)
         await approve_edited_proposal(browser)
+        plan = await browser.take(("text", "0 of 3 ready for review"), ("text", "Agents at work"))
+        assert "Check first" not in plan.text  # Run would start nothing.
+        laptop.scripts.hold_agents(is_held=False)
         await send_line_remarks(browser, laptop)
         await return_to_review(browser, "3 of 3 ready for review")
         news = await browser.take(
@@ -285,14 +288,18 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
         assert core.open
         assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
-        await browser.visit("", ("link", "Review the plan"), ("text", "All open work has a pull request"))
+        await browser.visit(
+            "", ("link", "Review the plan"), ("text", "All open work has a pull request")
+        )
         wish = ("textbox", "What should change in core#2", "Store the weight too.")
         await browser.visit(review, wish, ("button", "Send"))
         await up.says(f"updated noor/core#{core.at.number}")
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         await up.says(f"noor/app#{app.at.number} needs no change")
 
-        await browser.visit(review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on"))
+        await browser.visit(
+            review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on")
+        )
         await browser.visit(review, ("link", "Merge$"), ("button", "Merge$"))
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
         closing = (("link", "Finish the plan"), ("button", "Close the plan$"))
