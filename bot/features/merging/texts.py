@@ -23,6 +23,7 @@ from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull
@@ -200,7 +201,17 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
     names = Markdown(", ").join(
         map(audience.render_item_link, filter(audience.can_see_item, row.waits_for))
     )
-    return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
+    why = _choose_omission_text(row.pull, row.why.value, audience)
+    return str(TEXTS[language].omission(why=why, names=names, command=command))
+
+
+def _choose_omission_text(pull: IssueId, why: str, audience: Audience) -> str:
+    """Return the key of the text for ``why``. Dropped work whose revert is due needs no further command."""
+    if why != OmissionReason.DROPPED_WORK:
+        return why
+    drops = list_pending_drops(pull, audience.state)
+    due = [issue for issue, drop in drops.items() if drop.stage is DropStage.DUE]
+    return "dropping" if due and due == list_dropped_issues(pull, audience.state) else why
 
 
 def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Language) -> Markdown:
@@ -218,6 +229,7 @@ def explain_merging_alone(
     red = Markdown(", ").join(
         map(audience.render_item_link, list_red_prerequisites(pull, audience))
     )
+    why = _choose_omission_text(pull, why, audience)
     return TEXTS[language].omission(why=why, names=red, command=f"ecos drop '{name}'")
 
 
