@@ -189,6 +189,7 @@ def test_new_changes_outlast_reloads_and_buttons_until_they_are_read():
     page = anna.html(*list_links(anna.html(reading.path), "Show only what is new"))
     assert reading.read_news() == {"a.txt": ["+two"], "b.txt": ["-b"], "c.txt": ["+c"]}
     address = anna.json(f"{reading.path}/new")["pull_requests"][0]["diff"]["address"]
+    assert page.count("/diff?pull=gerivdb/WAZAA/60&amp;commit=") == 3
     reading.push({"d.txt": "d\n"})
     reading.press_all("read", page)
     assert reading.read_news() == {"d.txt": ["+d"]}

@@ -51,6 +51,12 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     assert "15 min" in for_triager
     assert "$" not in for_triager
 
+    assert "no checks on GitHub" in screen
+    night.says("anna", night.pulls[API], "/ecos repair Round it.")
+    page = Visitor(night, "anna").html(night.path)
+    assert "Wait for them before you merge." in page
+    assert page.count("not of the earlier ones that fail") == 1
+
 
 @pytest.mark.long
 def test_objection_of_a_model_leaves_the_answer_and_a_merged_plan_says_so():

@@ -115,11 +115,12 @@ def test_description_shows_code_as_code_and_says_that_it_was_edited_after_the_wo
     night = play_night([Work("Sum")])
     anna = Visitor(night, "anna")
     assert "edited since" not in anna.html(night.path)
-    body = f"Part of gerivdb/{night.plan}\n\nCall `a<b` or ``c`d``.\nOne ` stays.\n```js\n`e`\n```"
+    body = f"Part of gerivdb/{night.plan}\n\nCall `a<b` or ``c`d``.\nOne ` stays.\n```js\n`e`\n```\n<sub>f</sub>"
     night.act(acts.EditIssue("anna", WAZAA, night.id(night.issue).number, body=body))
     night.settle()
 
     page = anna.html(night.path)
+    assert "```</code>\nf<" in page
     assert "edited since the agent began" in page
     assert "<code>a&lt;b</code> or <code>c`d</code>.\nOne ` stays.\n<code>```js\n`e`" in page
 

@@ -95,7 +95,7 @@ async def _fetch_pull(
         if commit_row is None:
             commit_row = CommitRow(commit=commit.sha)
             row.other_commits.append(commit_row)
-        _add_commit(commit_row, commit)
+        fill_commit_row(commit_row, commit)
         if is_by_agents and commit.sha not in cancelling:
             commit_row.diff = builder.build_link(pull, branch.head, "commit", commit.sha)
             commits.append((commit_row, commit))
@@ -208,7 +208,7 @@ def _renew_verdicts(row: PullRow, pull: IssueId, head: str, viewer: Viewer) -> N
         )
 
 
-def _add_commit(commit_row: CommitRow, commit: ComparedCommit) -> None:
+def fill_commit_row(commit_row: CommitRow, commit: ComparedCommit) -> None:
     author = commit.commit.author
     commit_row.subject = reveal_hidden_characters(commit.commit.message.partition("\n")[0][:200])
     commit_row.author = reveal_hidden_characters(author.name[:100]) if author else ""

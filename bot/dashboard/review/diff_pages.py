@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from bot.dashboard.page import Forbidden, NotFound, Page, PageData, Request, Viewer
-from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, MAX_FETCHED_PULLS
+from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, MAX_FETCHED_PULLS, fill_commit_row
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.diff_data import Diff
@@ -12,7 +12,7 @@ from bot.dashboard.review.new_changes import fetch_new_changes
 from bot.dashboard.review.page import load_review, may_fetch_code
 from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
-from bot.dashboard.review.rows import find_named_item
+from bot.dashboard.review.rows import CommitRow, find_named_item
 from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
 from bot.errors import Outage
@@ -33,6 +33,7 @@ class _PullDiff:
     """None if GitHub did not give it."""
     since: str = ""
     """In a diff of new changes, the head at the last look. Empty if the whole pull request is new."""
+    new_commits: tuple[CommitRow, ...] = ()
 
 
 @dataclass(kw_only=True)
@@ -131,6 +132,7 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
                     continue
                 changes = await fetch_new_changes(builder.fetcher, branch, entry.since)
                 link = builder.build_link(pull, branch.head, "new", since=entry.since)
+                entry.new_commits = _list_commits_after(entry.since, branch)
                 entry.diff = await builder.add_lines(link, branch, changes)
 
     with suppress(TimeoutError):
@@ -145,6 +147,17 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
         _DiffPage(item=review.item, pull_requests=[*shown.values()], remarking=remarking, gone=gone)
     )
     return data
+
+
+def _list_commits_after(since: str, branch: BranchChanges) -> tuple[CommitRow, ...]:
+    """List the commits that follow ``since``, or all if ``branch`` does not have it."""
+    rows: list[CommitRow] = []
+    for commit in reversed(branch.commits):
+        if commit.sha == since:
+            break
+        rows.append(CommitRow(commit=commit.sha))
+        fill_commit_row(rows[-1], commit)
+    return tuple(reversed(rows))
 
 
 def _index_pulls(review: Review, viewer: Viewer) -> dict[IssueId, PullReview]:

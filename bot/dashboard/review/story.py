@@ -1,5 +1,6 @@
 """Tells the story of each issue of a review: what was asked, the criteria, the questions, and why it was repaired."""
 
+import re
 from urllib.parse import quote
 
 from bot.dashboard.hidden_characters import reveal_hidden_characters
@@ -36,6 +37,7 @@ MAX_TEXT_CHARS = 8_000
 MAX_PAGE_CHARS = 500_000
 """Once the stories of a page have so much text, each further text is cut at ``SHORT_TEXT_CHARS``."""
 SHORT_TEXT_CHARS = 300
+_SMALL_PRINT = re.compile(r"^<sub>(.*)</sub>\r?$", re.MULTILINE)
 
 
 class StoryTeller:
@@ -72,7 +74,7 @@ class StoryTeller:
     ) -> Story:
         state = self._viewer.audience.state
         body = read_text(state.items[issue].body, self._viewer.audience)
-        asked = strip_hidden_text(strip_sections(body)).strip()
+        asked = _SMALL_PRINT.sub(r"\1", strip_hidden_text(strip_sections(body))).strip()
         commit, answers = _find_newest_review(issue_row) if pull_row.may_read_code else (None, {})
         files_url = f"{self._parts.pages}/{pull_row.item.repository}/blob/{commit}"
         run = AGENT_RUNS.of(state).get(issue)
