@@ -9,7 +9,7 @@ from bot.cli.plans import merge as cli
 from bot.cli.plans import merge_summary
 from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
-from bot.vocabulary import Permission
+from bot.vocabulary import ItemState, Permission
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.merging.desk import FIRST, THIRD, MergeHarness
 from tests.features.merging.merging_harness import read_steps
@@ -127,3 +127,14 @@ def test_command_sums_up_and_closes_the_plan_only_on_a_yes(
     assert "on main. Tests: skipped. Checks: none failed. Default branch: no new" in output
     assert "Still open" not in output
     assert is_plan_open(desk) == stays_open
+
+
+@pytest.mark.long
+def test_page_after_the_closing_knows_that_the_plan_is_closed():
+    desk = MergeHarness(polls=True)
+    desk.merge()
+    anna = Visitor(desk, "anna")
+
+    anna.post(CLOSE, **parse_form_fields(anna.html(locate("merge", desk)), CLOSE))
+
+    assert desk.state.items[desk.id(desk.plan)].state is ItemState.CLOSED

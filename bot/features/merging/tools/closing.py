@@ -1,5 +1,7 @@
 """Carries out a person's wish to close a merged plan, for the terminal and the dashboard."""
 
+from contextlib import suppress
+
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
@@ -13,10 +15,13 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import make_action_id
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.model import State
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, ItemState, Language
 
 CLOSING_TIMEOUT_SECONDS = 20.0
+READING_TIMEOUT_SECONDS = 12.0
+"""A little more than the time between two polls of an active repository."""
 
 
 async def close_plan_for_terminal(calls: Calls, caller: Caller, arguments: ClosePlan) -> bool:
@@ -55,7 +60,16 @@ async def close_plan(
         raise Outage("the plan is not closed yet: ecos does that once GitHub answers") from None
     if any(isinstance(outcome, str) for outcome in calls.list_outcomes(cause)):
         raise UserMistake(str(TEXTS[language].closing_refused()))
+    # Until ecos has read the change, the next page would say that the plan can be closed.
+    replica = calls.replica
+    with suppress(TimeoutError):
+        reading = replica.wait_until(lambda: not _is_open(plan, replica.state))
+        await wait_for(reading, READING_TIMEOUT_SECONDS)
     return True
+
+
+def _is_open(plan: IssueId, state: State) -> bool:
+    return plan in state.items and state.items[plan].state is ItemState.OPEN
 
 
 async def _submit_and_write(calls: Calls, person: Actor, plan: IssueId) -> str:
