@@ -228,6 +228,9 @@ def test_only_the_own_origin_with_rights_sends_or_drops(night):
 
     for _ in range(2):
         assert anna.post("/actions/drop", **drop).headers["location"] == night.path
+        tab.load(night.path)
+        assert "Weigh" not in "".join(re.findall('class="verdict-row .*', tab.html))
+        assert "Dropped issues" in tab.html
         night.settle()
     assert [*DROPS.of(night.state)] == [night.id(night.issues[0])]
     assert "waits for the runner to take it out" in anna.html(night.path)

@@ -40,6 +40,7 @@ from bot.orchestrator.say.merge_ordering import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import (
@@ -113,6 +114,7 @@ def describe_review(
             name_item(issue, audience)
             for issue in find_contained_work(plan, work)
             if get_end_reason(issue, audience.state) is ReasonKind.NOT_PLANNED
+            or issue in DROPS.of(audience.state)
         ],
         lines_without_issue=[
             words
