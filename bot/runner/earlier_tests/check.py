@@ -31,6 +31,8 @@ class EarlierTestsChecker:
     run_base: Callable[[], Awaitable[SuiteRun | None]] | None
     """Runs them on the base branch. Without it, a failure there excuses nothing."""
     is_turned_off: bool = False
+    confirms_failures: bool = True
+    """Whether a failure is tried again, and on the base. That is needed only before a new warning."""
 
     async def check(self, before: str, commit: str, own_report: RunReport) -> EarlierTestsCheck:
         """Run the tests of ``before`` on the code of ``commit``, if that has changed them.
@@ -46,7 +48,7 @@ class EarlierTestsChecker:
             earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
             run = await self.run_suite(earlier_commit)
             check = self._excuse_failure(run, suite, own_report) or _describe_run(run)
-            if check.outcome is EarlierTestsOutcome.FAIL:
+            if check.outcome is EarlierTestsOutcome.FAIL and self.confirms_failures:
                 check = await self._confirm_failure(check, before, earlier_commit)
         changed_files = suite.changed_files
         if suite.untold_files and has_passed(check):

@@ -1,5 +1,6 @@
 """Checks the commit of an attempt: against which tests, with which counts, and what a repair has restored."""
 
+import dataclasses
 from contextlib import suppress
 
 from bot.errors import Outage
@@ -32,6 +33,7 @@ class WorkChecker:
             run_base=None if parts.profile.tests_first else runs.run_base,
             is_turned_off=not parts.profile.earlier_tests,
         )
+        self._single_run_checker = dataclasses.replace(self._checker, confirms_failures=False)
 
     async def check(self) -> EarlierTestsCheck:
         """Return what the earlier tests say. A fault of the machine is an outcome, and is not raised."""
@@ -69,14 +71,15 @@ class WorkChecker:
         base = self._runs.target.base.commit
         if start == base or not await read_diff(self._checker.git, start, self._commit):
             return check
-        now = await self._checker.check(base, self._commit, self._own_report)
+        now = await self._single_run_checker.check(base, self._commit, self._own_report)
         if now.outcome is not EarlierTestsOutcome.FAIL:
             return check
-        then = await self._checker.check(base, start, RunReport())
-        new_failures = tuple(name for name in now.failed_tests if name not in then.failed_tests)
-        if has_passed(then) or (new_failures and then.failed_tests):
-            return replace(now, failed_tests=new_failures, adds_no_test=check.adds_no_test)
-        return check
+        then = await self._single_run_checker.check(base, start, RunReport())
+        if _find_new_failure(now, then) is None:
+            return check
+        confirmed = await self._checker.check(base, self._commit, self._own_report)
+        failure = _find_new_failure(confirmed, then)
+        return replace(failure, adds_no_test=check.adds_no_test) if failure else check
 
     async def _count_tests_before(self, start: str, check: EarlierTestsCheck) -> SuiteCounts | None:
         """Return the counts of ``start``. Its tests are run for that only if some may have been lost."""
@@ -97,7 +100,10 @@ class WorkChecker:
         starts = await self._starts.find_starts(weakening)
         for start in starts:
             before = await self._starts.add_base(start)
-            if not has_passed(await self._checker.check(before, self._commit, self._own_report)):
+            restoration = await self._single_run_checker.check(
+                before, self._commit, self._own_report
+            )
+            if not has_passed(restoration):
                 return check
         check = replace(check, restored_commits=(*check.restored_commits, weakening))
         for start in starts:
@@ -105,6 +111,17 @@ class WorkChecker:
                 undone = await self._checker.check(start, weakening, RunReport())
                 check = _excuse_weakened_tests(check, undone)
         return check
+
+
+def _find_new_failure(now: EarlierTestsCheck, then: EarlierTestsCheck) -> EarlierTestsCheck | None:
+    """Return ``now`` with only the tests that did not fail ``then``, or ``None`` if no failure is known to be new."""
+    names = tuple(name for name in now.failed_tests if name not in then.failed_tests)
+    is_new = has_passed(then) or bool(names and then.failed_tests)
+    return (
+        replace(now, failed_tests=names)
+        if is_new and now.outcome is EarlierTestsOutcome.FAIL
+        else None
+    )
 
 
 def _rank_doubt(check: EarlierTestsCheck) -> tuple[bool, bool, bool]:

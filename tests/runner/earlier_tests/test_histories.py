@@ -199,3 +199,14 @@ async def test_known_weakening_does_not_hide_that_a_repair_breaks_a_loosened_tes
     await publish(machine, write_code(price=5, tax=2) | write_tests(price=5, tax="shop.tax"))
 
     assert name_failures(await repair(machine, write_code(price=5, tax=3))) == ["test_tax"]
+
+
+@long
+async def test_known_weakening_is_not_confirmed_again_for_a_harmless_repair(machine):
+    await publish(machine, write_project(price=1, tax=3))
+    log = machine.parts.folder.get_issue_files("shop/api#1").log
+    runs_before = log.read_text().count("=== the earlier tests")
+
+    await repair(machine, {"notes.md": "Notes"})
+
+    assert log.read_text().count("=== the earlier tests") - runs_before == 3
