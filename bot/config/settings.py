@@ -37,6 +37,7 @@ from bot.config.variables import (
     PLANNER_VARIABLE,
     PRIVATE_KEY_PATH_VARIABLE,
     PRIVATE_KEY_VARIABLE,
+    REVIEWER_VARIABLE,
     VARIABLES,
     get_data_dir,
     read_variables_with_defaults,
@@ -150,6 +151,7 @@ def read_settings(
 
     poll = errors.try_parse(parse_yes_or_no, "ECOS_POLL", variables["ECOS_POLL"])
     errors.try_parse(parse_yes_or_no, KEEP_AWAKE_VARIABLE, variables[KEEP_AWAKE_VARIABLE])
+    errors.try_parse(_parse_profile_name, REVIEWER_VARIABLE, variables[REVIEWER_VARIABLE])
     as_user = poll and not (
         app_id_text or variables[PRIVATE_KEY_VARIABLE] or variables[PRIVATE_KEY_PATH_VARIABLE]
     )
@@ -168,7 +170,9 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
-        planning_profile=errors.try_parse(_parse_planning_profile, variables[PLANNER_VARIABLE]),
+        planning_profile=errors.try_parse(
+            _parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]
+        ),
     )
     if complete:
         settings = replace(
@@ -264,14 +268,12 @@ def _parse_app_id(text: str) -> int:
     return parse_whole_number("ECOS_APP_ID", text, 1, MAX_GITHUB_ID)
 
 
-def _parse_planning_profile(text: str) -> str:
-    """Return the name of the profile that plans, which proposals show on GitHub. Raises Misconfigured."""
+def _parse_profile_name(variable: str, text: str) -> str:
+    """Return the name of the profile that plans or reviews, which ecos shows on GitHub. Raises Misconfigured."""
     name = text.casefold()
     is_model_key = name.startswith("sk-")
     if is_model_key or (name and not AGENT_NAME_PATTERN.fullmatch(name)):
-        raise Misconfigured(
-            f"{PLANNER_VARIABLE}: expected the name of a profile, such as kilo, or none"
-        )
+        raise Misconfigured(f"{variable}: expected the name of a profile, such as kilo, or none")
     return name
 
 
