@@ -141,7 +141,7 @@ THE_PROCESS_DIES = {"a reply": (2,), "new links": (4,)}
 """The step right after the create was sent; before it the roll-up is looked up."""
 
 
-async def find_nothing(task: WriteTask, wanted: object, since: object) -> Found:
+async def find_nothing(task: WriteTask, *conditions: object) -> Found:
     return Found((), FAR_FUTURE)
 
 

@@ -33,6 +33,7 @@ CLOSING = (
     "a finished issue",
     "a plan without work",
     "an issue that a merge closes",
+    "a merged plan",
     "an issue that needs no change",
     "an issue that was closed without its work",
 )
