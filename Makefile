@@ -151,7 +151,7 @@ test-sessions: setup clients ## Yjs clients edit a session while replicas are cu
 	ECOS_LONG=1 $(PYTEST) tests/features/sessions/test_under_faults.py
 
 test-browser: setup $(CLIENTS)/browser/.installed ## the demo and its dashboard in Chromium (needs npm); PICTURES=docs writes the pictures
-	ECOS_LONG=1 CHROMIUM="$${CHROMIUM:-chromium}" $(BIN)/pytest -q tests/dashboard/test_browser.py tests/end_to_end/up/test_by_clicks.py
+	ECOS_LONG=1 CHROMIUM="$${CHROMIUM:-chromium}" $(BIN)/pytest -q tests/dashboard/test_*browser.py tests/end_to_end/up/test_by_clicks.py
 
 $(CLIENTS)/browser/.installed: Makefile
 	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) playwright-core@1.64.1 axe-core@4.14.1

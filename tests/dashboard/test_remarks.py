@@ -138,7 +138,8 @@ def test_remarks_sent_by_a_double_click_make_one_repair_for_each_issue_and_one_c
     assert sorted((title, sorted(rows)) for title, rows in repairs) == [
         ("Draw", ["Types"]),
         ("Sum", ["Keep"]),
-        ("Weigh", ["Explain\nwhy", "Kilograms", "Types"]),
+        ("Weigh", ["Explain\nwhy", "Kilograms"]),
+        ("Weigh", ["Types"]),  # Apart, so that a drop of this issue keeps only this repair.
     ]
     row = dict(repairs)["Sum"]["Keep"]
     assert (row["path"], row["line"], row["on_base"], row["hunk"]) == ("a.py", 2, True, "old = 2")

@@ -6,8 +6,8 @@ from bot.state.feature_tables.repairs import (
     Request,
     format_check_key,
     get_repair_state,
+    list_postponed_requests,
     list_repair_causes,
-    list_requests_of_other_issues,
 )
 from bot.state.model import State
 from bot.vocabulary import IssueId
@@ -16,7 +16,7 @@ from bot.vocabulary import IssueId
 def list_repair_triggers(pull: IssueId, issue: IssueId, state: State) -> tuple[RepairTrigger, ...]:
     """List what a repair of ``pull`` for ``issue`` would answer if it began now."""
     requests = {request.key: request for request in get_repair_state(pull, state).requests}
-    postponed = {request.key for request in list_requests_of_other_issues(pull, issue, state)}
+    postponed = {request.key for request in list_postponed_requests(pull, issue, state)}
     check_names = {format_check_key(run): run.name for run in list_failed_head_runs(pull, state)}
     return tuple(
         build_request_trigger(requests[cause.key])

@@ -264,11 +264,21 @@ def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
     ]
 
 
-def list_requests_of_other_issues(pull: IssueId, issue: IssueId, state: State) -> list[Request]:
-    """List the open requests that a repair for ``issue`` leaves to the repairs of the other issues of ``pull``."""
+def list_postponed_requests(pull: IssueId, issue: IssueId, state: State) -> list[Request]:
+    """List the open requests that a repair for ``issue`` leaves to later repairs of ``pull``.
+
+    Those are the requests for its other issues. If ``issue`` has one of its own, remarks on the whole pull
+    request wait too: a drop must revert the one repair, and keep the other.
+    """
     others = set(_list_repairable_issues(pull, state)) - {issue}
+    requests = list_open_repair_requests(pull, state)
+    handed = get_repair_state(pull, state).handed
+    is_for_one_issue = bool(others) and any(request.issue == issue for request in requests)
     return [
-        request for request in list_open_repair_requests(pull, state) if request.issue in others
+        request
+        for request in requests
+        if request.issue in others
+        or (is_for_one_issue and request.wish and not request.issue and request.key not in handed)
     ]
 
 
@@ -283,8 +293,9 @@ def is_repair_for_whole_pull(issue: IssueId, state: State) -> bool:
     of_one_issue = {
         request.key for request in list_open_repair_requests(pull, state) if request.issue
     }
+    postponed = {request.key for request in list_postponed_requests(pull, issue, state)}
     return any(
-        cause.key not in of_one_issue and cause.flaw is not RepairReason.CONFLICTS
+        cause.key not in of_one_issue | postponed and cause.flaw is not RepairReason.CONFLICTS
         for cause in list_repair_causes(pull, state)
     )
 

@@ -31,9 +31,9 @@ from bot.state.feature_tables.repairs import (
     find_pull_to_repair,
     get_repair_state,
     is_open_same_repo_pull,
+    list_postponed_requests,
     list_repair_causes,
     list_repairable_failures,
-    list_requests_of_other_issues,
 )
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
@@ -97,7 +97,7 @@ def begin_repair(
     count = count_failed_repairs(pull, state)
     claim = CLAIMS.of(state).get(item)
     repair = count_new_repair(count.repair, pull, state)
-    postponed = list_requests_of_other_issues(pull, item, state)
+    postponed = list_postponed_requests(pull, item, state)
     postponed_keys = {request.key for request in postponed}
     handed_causes = tuple(
         cause.key for cause in list_repair_causes(pull, state) if cause.key not in postponed_keys

@@ -10,7 +10,7 @@ from bot.state.feature_tables.repairs import (
     LinePlace,
     find_issue_for_repair,
     list_open_repair_requests,
-    list_requests_of_other_issues,
+    list_postponed_requests,
 )
 from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import IssueId
@@ -25,7 +25,7 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
     issue = find_issue_for_repair(pull, state)
     postponed = []
     if issue and (claim := CLAIMS.of(state).get(issue)) and claim.is_repairing:
-        postponed = list_requests_of_other_issues(pull, issue, state)
+        postponed = list_postponed_requests(pull, issue, state)
     rows = []
     for request in reversed(list_open_repair_requests(pull, caller.state)):
         if (wish := request.wish) is None or request in postponed:
