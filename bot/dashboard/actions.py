@@ -23,7 +23,12 @@ from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read,
 from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
 from bot.dashboard.starting.adoption import handle_adoption
-from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
+from bot.dashboard.starting.offers import (
+    act_as_operator,
+    list_issues_to_request,
+    may_start_agents,
+    record_together_choice,
+)
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
 from bot.dashboard.submitting import (
@@ -32,7 +37,6 @@ from bot.dashboard.submitting import (
     authorize_form_item,
     format_item_path,
     raise_if_refused,
-    record_together_choice,
     submit_for_decision,
 )
 from bot.dashboard.translation import message

@@ -10,18 +10,12 @@ from bot.dashboard.page import (
     Request,
     Viewer,
 )
-from bot.dashboard.starting.offers import act_as_operator, may_start_agents
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
-from bot.features.runs.service.requesting import (
-    RunsWithOtherPlan,
-    set_run_together,
-)
 from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Text
-from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
@@ -99,33 +93,3 @@ async def authorize_form_item(
     if not (await viewer.role(item.repo)).is_at_least(needed):
         raise Forbidden(_NO_RIGHT_MESSAGE)
     return item
-
-
-async def record_together_choice(
-    plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool
-) -> None:
-    """Record whether the issues of ``plan`` run together, if that choice has changed. Raises Outage.
-
-    Call it before any of the issues is requested.
-    """
-    assert viewer.user is not None
-    if together == get_stored_together_choice(plan, parts.state):
-        return
-    if not await may_start_agents(viewer, plan.repo):
-        raise Forbidden(message("Only the operator may start agents."))
-    operator = await act_as_operator(parts)
-    try:
-        await wait_for(
-            set_run_together(parts.calls, operator, plan, viewer.user, together),
-            DECISION_TIMEOUT_SECONDS,
-        )
-    except RunsWithOtherPlan:
-        # The refusal names that plan, which the viewer may not see.
-        raise UserMistake(
-            message(
-                "Some of its issues already run together with another plan. "
-                "End that first, with ecos run PLAN --no-together."
-            )
-        ) from None
-    except TimeoutError:
-        raise Outage("a form is not decided yet") from None

@@ -23,10 +23,10 @@ from bot.dashboard.pages import (
     masters,
     plan_files,
     related,
-    runs,
     search,
 )
 from bot.dashboard.review import page as review
+from bot.dashboard.runs import pages as run_pages
 from bot.dashboard.web import Dashboard
 from bot.log.history import HistoryReader
 from bot.state.model import State
@@ -76,7 +76,7 @@ async def serve_scan_dashboard(ledger: LedgerView, port: int, path: str) -> None
         *search.PAGES,
         *related.PAGES,
         # These get no menu entry, and are served only because other pages link to them.
-        *(replace(page, menu=None) for page in (agents.PAGES[0], *runs.PAGES)),
+        *(replace(page, menu=None) for page in (agents.PAGES[0], *run_pages.PAGES)),
     )
     server = HttpServer(dashboard)
     with open_listening_socket(LOOPBACK, port, PORT_VARIABLE) as listener:

@@ -18,7 +18,7 @@ from bot.dashboard.proposals.page import (
 )
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
 from bot.dashboard.starting.adoption import handle_adoption
-from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.starting.offers import get_together_choice, record_together_choice
 from bot.dashboard.starting.preflight import accept_test_commands
 from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
@@ -26,7 +26,6 @@ from bot.dashboard.submitting import (
     authorize_form_item,
     format_item_path,
     raise_if_refused,
-    record_together_choice,
     submit_for_decision,
 )
 from bot.dashboard.threads import run_in_thread

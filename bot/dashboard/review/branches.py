@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Request, Viewer
-from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges
+from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.progress import ReadingProgress
 from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
@@ -25,8 +25,6 @@ from bot.vocabulary import IssueId
 
 DIFF_TIMEOUT_SECONDS = 15.0
 """After this time the page shows the diffs that it has, without waiting for the others."""
-MAX_FETCHED_PULLS = 8
-"""A review with more pull requests shows the heads and checks that ecos has stored."""
 MAX_INLINE_COMMITS = 16
 MAX_INLINE_CHANGED_LINES = 2_000
 MAX_COMMIT_DIFFS_PER_PULL = 50

@@ -32,6 +32,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.vocabulary import InstallationId, IssueId, RepoId, RepoName
 
+MAX_FETCHED_PULLS = 8
+"""A review with more pull requests shows the heads and checks that ecos has stored."""
 MAX_CACHED_BYTES = 32_000_000
 """The size of the cache, by estimate. The least recently used results are evicted first."""
 MAX_PATCH_BYTES = 4_000_000

@@ -4,8 +4,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from bot.dashboard.page import Forbidden, NotFound, Page, PageData, Request, Viewer
-from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, MAX_FETCHED_PULLS, fill_commit_row
-from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges
+from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, fill_commit_row
+from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.new_changes import fetch_new_changes

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.review.branches import MAX_FETCHED_PULLS
+from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
 from bot.errors import Outage

@@ -1,16 +1,27 @@
-"""Decides which of the buttons Track, Split and Run an issue or a plan offers, for ``issue/starting.html``."""
+"""Decides which of the buttons Track, Split and Run an issue or a plan offers, and records the choice of a joint run."""
 
 from dataclasses import asdict
 
 from bot.api.caller import Caller, build_caller
-from bot.dashboard.page import BotParts, PageData, Viewer
+from bot.dashboard.page import BotParts, Forbidden, PageData, Viewer
 from bot.dashboard.signals import build_draft_rows
+from bot.dashboard.submitting import DECISION_TIMEOUT_SECONDS
+from bot.dashboard.translation import message
+from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import OPEN_DRAFTS, compute_draft_progress, list_open_drafts
-from bot.features.runs.service.requesting import is_plan, list_issues_to_run, preselect_together
+from bot.features.runs.service.requesting import (
+    RunsWithOtherPlan,
+    is_plan,
+    list_issues_to_run,
+    preselect_together,
+    set_run_together,
+)
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import is_run_requested
+from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import Status
@@ -82,3 +93,33 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "progress": asdict(compute_draft_progress(unwritten[0])) if unwritten else None,
         "proposal": f"/drafts/{proposed[0]}" if proposed else None,
     }
+
+
+async def record_together_choice(
+    plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool
+) -> None:
+    """Record whether the issues of ``plan`` run together, if that choice has changed. Raises Outage.
+
+    Call it before any of the issues is requested.
+    """
+    assert viewer.user is not None
+    if together == get_stored_together_choice(plan, parts.state):
+        return
+    if not await may_start_agents(viewer, plan.repo):
+        raise Forbidden(message("Only the operator may start agents."))
+    operator = await act_as_operator(parts)
+    try:
+        await wait_for(
+            set_run_together(parts.calls, operator, plan, viewer.user, together),
+            DECISION_TIMEOUT_SECONDS,
+        )
+    except RunsWithOtherPlan:
+        # The refusal names that plan, which the viewer may not see.
+        raise UserMistake(
+            message(
+                "Some of its issues already run together with another plan. "
+                "End that first, with ecos run PLAN --no-together."
+            )
+        ) from None
+    except TimeoutError:
+        raise Outage("a form is not decided yet") from None

@@ -63,7 +63,9 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
                 ].append((pull, run))
     for (rule, _), held_runs in runs_by_cause.items():
         # The line links the first one, which should be one that ecos cannot run again.
-        held_runs.sort(key=lambda pair: (not needs_person_to_rerun(*pair, state), pair[1].id))
+        held_runs.sort(
+            key=lambda pair: (not needs_person_to_rerun(pair[0], pair[1], state), pair[1].id)
+        )
         waiting = tuple(dict.fromkeys(pull for pull, _ in held_runs))
         since = min(work.now, *(run.at for _, run in held_runs))
         figures: tuple[int, ...] = (len(waiting),)

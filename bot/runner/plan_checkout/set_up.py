@@ -96,7 +96,7 @@ def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
         for set_up in set_ups
         for row in set_up.surroundings.stand_ins
     }
-    texts = {}
+    texts: dict[str, str] = {}
     for set_up in set_ups:
         job = set_up.job
         if paths := [path for path in job.link.files if path.startswith(_OUTSIDE_PREFIX)]:

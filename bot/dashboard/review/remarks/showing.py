@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.dashboard.page import BotParts, Request, Viewer
-from bot.dashboard.review.branches import MAX_FETCHED_PULLS
+from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.proofs import may_read_code
 from bot.dashboard.review.remarks.comments import CommentFetcher
 from bot.dashboard.review.remarks.rows import Remarking, RemarkRow
