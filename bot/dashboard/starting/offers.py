@@ -1,4 +1,4 @@
-"""Decides which of the buttons Track, Split and Run an issue or a plan offers, and records the choice of a joint run."""
+"""Decides which of the buttons Track, Split and Run an issue offers, and records the choice of a joint run."""
 
 from dataclasses import asdict
 
