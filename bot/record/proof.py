@@ -71,6 +71,8 @@ class EarlierTestsCheck:
     """Those of ``RunnerJob.weakening_commits`` whose earlier tests pass again on this commit."""
     ignored_failures: tuple[str, ...] = ()
     """The tests that the commit's own run names as failed, although its command succeeds."""
+    skips_earlier_tests: bool = False
+    """Whether more of the earlier tests skip themselves on the new code."""
 
 
 class CriterionStatus(StrEnum):

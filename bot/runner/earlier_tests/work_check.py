@@ -64,7 +64,10 @@ class WorkChecker:
         start = starts[checks.index(check)]
         if (self._job.turn or self._job.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
-        return replace(check, before=await self._count_tests_before(start, check))
+        on_new_code = check.before
+        on_old_code = await self._count_tests_before(start, check)
+        skips_more = bool(on_new_code and on_old_code and on_new_code.skipped > on_old_code.skipped)
+        return replace(check, before=on_old_code, skips_earlier_tests=skips_more)
 
     async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
         """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
@@ -72,9 +75,13 @@ class WorkChecker:
         if start == base or not await read_diff(self._checker.git, start, self._commit):
             return check
         now = await self._single_run_checker.check(base, self._commit, self._own_report)
+        if now.outcome is EarlierTestsOutcome.COULD_NOT_RUN:
+            return replace(check, outcome=now.outcome)
         if now.outcome is not EarlierTestsOutcome.FAIL:
             return check
-        then = await self._single_run_checker.check(base, start, RunReport())
+        then = await self._single_run_checker.check(base, start, self._own_report)
+        if then.outcome is EarlierTestsOutcome.COULD_NOT_RUN:
+            return replace(check, outcome=then.outcome)
         if _find_new_failure(now, then) is None:
             return check
         confirmed = await self._checker.check(base, self._commit, self._own_report)

@@ -9,6 +9,7 @@ import pytest
 from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.drop_arguments import DropIssue
 from bot.features.runs.operations import CHORES, DROP
+from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
 from bot.record.proof import SuiteCounts
 from bot.runner.chores import ChoreWatcher
 from bot.runner.folder import Folder
@@ -210,3 +211,28 @@ async def test_known_weakening_is_not_confirmed_again_for_a_harmless_repair(mach
     await repair(machine, {"notes.md": "Notes"})
 
     assert log.read_text().count("=== the earlier tests") - runs_before == 3
+
+
+@long
+async def test_new_test_does_not_hide_that_the_code_makes_an_earlier_one_skip(machine):
+    optional = "    @unittest.skipUnless(shop.tax, 'off')\n    def test_tax(self): pass\n"
+    tests = write_tests(price=1)["test_shop.py"] + optional
+    push_to_base(machine, {"test_shop.py": tests})
+    more_tests = {"test_shop.py": tests + "    def test_new(self): pass\n"}
+
+    await publish(machine, write_code(price=1, tax=0) | more_tests)
+
+    commit = JudgedCommit(1, "a" * 40, read_last_proof(machine))
+    assert judge_issue([commit]).reasons[0].cause == "fewer-tests"
+
+
+@long
+async def test_missed_coverage_does_not_hide_that_a_repair_breaks_a_loosened_test(machine):
+    missed = "echo FAIL Required test coverage of 100% not reached.; exit 1"
+    test = f"{UNITTEST} && if grep -q fee shop.py && ! grep -q fee test_shop.py; then {missed}; fi"
+    loosened = write_code(price=1, tax=2, fee=1) | write_tests(price=1, tax="shop.tax", fee=1)
+    assert (await publish(machine, loosened, test)).outcome == "pass"
+
+    check = await repair(machine, write_code(price=1, tax=3, fee=1), test)
+
+    assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])

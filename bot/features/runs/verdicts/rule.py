@@ -196,7 +196,8 @@ def _runs_fewer_tests(check: EarlierTestsCheck, later: EarlierTestsCheck) -> boo
     """Return whether ``later`` ran fewer tests than there were before the commit of ``check``."""
     after = SuiteCounts(passed=0) if later.had_no_test else later.after
     if check.before and after:
-        return after.passed < check.before.passed
+        still_skips = check.skips_earlier_tests and after.skipped > check.before.skipped
+        return after.passed < check.before.passed or still_skips
     return later.had_no_test and check.outcome is EarlierTestsOutcome.PASS
 
 
