@@ -10,20 +10,13 @@ from fnmatch import fnmatchcase
 
 from bot.dashboard.review.diff_data import FoldReason
 from bot.github.files.comparison import ChangedFile
+from bot.toolchains.lock_files import is_lock_file
 
 MAX_ATTRIBUTE_RULES = 200
 MAX_PATTERN_LENGTH = 200
 HEADER_LINES = 30
 MAX_SHORT_FILE_LINES = 20
 MAX_ORDINARY_LINE_LENGTH = 200
-_LOCK_FILE_NAME = re.compile(
-    r"""package-lock\.json | npm-shrinkwrap\.json | pnpm-lock\.yaml | bun\.lockb | go\.(work\.)?sum
-    | ( yarn | bun | deno | uv | poetry | pdm | pixi | Pipfile | Cargo | Gemfile | composer | mix | rebar
-      | pubspec | Podfile | flake | paket | conan | renv | Gopkg | Chart | stack\.yaml | MODULE\.bazel )\.lock
-    | pylock\.([^.]+\.)?toml | conda-lock\.yml | packages\.lock\.json | (Package|Cartfile)\.resolved
-    | (\w+-)?gradle\.lockfile | cabal\.project\.freeze | \.terraform\.lock\.hcl""",
-    re.VERBOSE,
-)
 _GENERATED_FILE_ENDING = re.compile(
     r"(\.(min\.(js|css)|([cm]?js|css)\.map|pb\.(go|cc|h)|(g|freezed)\.dart)|_pb2(_grpc)?\.pyi?)\Z"
 )
@@ -88,7 +81,7 @@ def _judge_path(path: str, rules: Sequence[AttributeRule], has_header: bool) -> 
     declared = next((rule.is_generated for rule in rules if _is_match(rule.pattern, path)), None)
     if declared is False:
         return None
-    if _LOCK_FILE_NAME.fullmatch(name):
+    if is_lock_file(name):
         return "lock"
     return "generated" if declared or has_header or _GENERATED_FILE_ENDING.search(name) else None
 

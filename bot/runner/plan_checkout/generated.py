@@ -15,6 +15,7 @@ from pathlib import Path
 from bot.runner.git.program import Git, split_nul_separated
 from bot.runner.plan_checkout.folder import CloneRecord
 from bot.system.files import allow_long_path, remove_file
+from bot.toolchains.lock_files import is_lock_file
 from bot.toolchains.table import is_manifest
 
 _MAX_NAMED_FILES = 5
@@ -90,7 +91,7 @@ class GeneratedFiles:
         sources = [
             path
             for path in await self._list_tracked()
-            if not (is_manifest(path) or (self.tree / path).is_dir())
+            if not (is_manifest(path) or is_lock_file(path) or (self.tree / path).is_dir())
         ]
         for path in sources:
             del self.record.generated[path]
