@@ -17,7 +17,9 @@ def localize_times(sentence: str) -> str:
 
     Each gets its offset, so that it can be pasted into ``--at``. What stands in backticks is somebody's text.
     """
-    return _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence) if sys.stdout.isatty() else sentence
+    return (
+        _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence) if _is_output_a_terminal() else sentence
+    )
 
 
 def _localize_match(match: re.Match[str]) -> str:
@@ -38,6 +40,11 @@ def format_local_time(instant: Instant, pattern: str) -> str:
 
 def format_output_time(instant: Instant, pattern: str) -> str:
     """Format ``instant`` in local time for a terminal, and in UTC for a pipe."""
-    if sys.stdout.isatty():
+    if _is_output_a_terminal():
         return format_local_time(instant, pattern)
     return datetime.fromtimestamp(instant / 1000, UTC).strftime(pattern)
+
+
+def _is_output_a_terminal() -> bool:
+    # While it shows a live table, Rich replaces the stream with one that never says so.
+    return getattr(sys.stdout, "rich_proxied_file", sys.stdout).isatty()

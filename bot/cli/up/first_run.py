@@ -61,6 +61,10 @@ def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) 
     if agent == earlier_agent or reviewer == NO_AGENT or reviewer not in ("", earlier_agent):
         return {}
     if not may_ask or agent == NO_AGENT or load_profile(agent, None, settings).reviewer is not None:
+        if reviewer:
+            print_safe_text(
+                f"{REVIEWER_VARIABLE} no longer names {reviewer}, since the agent has changed."
+            )
         return {REVIEWER_VARIABLE: ""} if reviewer else {}
     print_safe_text(
         f"{agent} also reviews the work before you do. That costs one more run for each issue, three if it "

@@ -19,14 +19,12 @@ _SOME_REFUSED = message(
     "Not all remarks were sent. The others are still here, each with the reason."
 )
 _NOTICES: dict[type[Message], str] = {
-    RepairStopsMerge: message(
-        "Your remarks are sent. That stops the merge of their pull requests."
-    ),
+    RepairStopsMerge: message("The remarks that were sent stop the merge of their pull requests."),
     RepairWaits: message(
-        "Your remarks are sent, but an issue has used up its time or money. Answer its question to go on."
+        "The remarks that were sent must wait: an issue has used up its time or money. Answer its question to go on."
     ),
     PlanStillStopped: message(
-        "Your remarks are sent, but the plan is stopped. ecos release %(plan)s lets it go on."
+        "The remarks that were sent must wait: the plan is stopped. ecos release %(plan)s lets it go on."
     ),
 }
 _MISSED = message(
@@ -49,6 +47,8 @@ def describe_sending(
             item = name_item(stopped, audience)
             plan = f'"{item.repository}#{item.number}"'
     notice = translate(_SOME_REFUSED if has_refusals else outcome) % {"plan": plan}
+    if has_refusals and outcome != _SENT:
+        notice += " " + translate(outcome) % {"plan": plan}
     if not missed:
         return notice
     names = [item.name for item in missed[:MAX_NAMED_ITEMS]]
