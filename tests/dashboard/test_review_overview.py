@@ -161,11 +161,21 @@ def test_required_review_of_only_a_dependent_is_an_obstacle_as_in_a_merge():
 
 
 @pytest.mark.long
-def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete():
+def test_reload_shows_a_push_that_no_poll_has_found_yet():
+    desk = MergeHarness(polls=True)
+    read_outlook(desk)
+    desk.do(acts.Push, FIRST, {"a.py": "2"})
+    assert read_outlook(desk)["answer"] == "yes"
+
+
+def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete(monkeypatch):
+    monkeypatch.setattr(
+        "bot.dashboard.review.branches.MAX_FETCHED_PULLS", 0
+    )  # It shows stored heads.
     desk = MergeHarness(polls=True)
     assert read_outlook(desk)["answer"] == "yes"
     desk.do(acts.Push, FIRST, {"a.py": "2"})
-    assert read_outlook(desk)["answer"] == "incomplete"
+    assert "This review is incomplete" in read_first_screen(desk)
 
 
 def test_head_whose_diff_github_did_not_give_does_not_count_as_reviewed():

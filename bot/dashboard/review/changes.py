@@ -95,11 +95,19 @@ class DiffFetcher:
 
     async def fetch_branch(self, pull: IssueId) -> BranchChanges:
         """Fetch what a merge of ``pull`` would bring now."""
-        parts = self._parts
-        version = pull, parts.state.heads.get(pull), parts.now() // HEAD_CACHE_MS
+        version = self._build_head_key(pull)
         ends = await self._get_or_fetch(version, partial(self._fetch_base_and_head, pull))
         branch = await self.compare(pull.repo, ends.base.sha, ends.head.sha)
         return dataclasses.replace(branch, head_name=ends.head.ref, base_name=ends.base.ref)
+
+    def forget_other_head(self, pull: IssueId, head: str) -> None:
+        """Forget the cached head of ``pull``, unless it is ``head``. With polling, ecos hears of a push late."""
+        key = self._build_head_key(pull)
+        if (ends := self._cache.get(key)) and ends.head.sha != head:
+            self._cache.pop(key)
+
+    def _build_head_key(self, pull: IssueId) -> Hashable:
+        return pull, self._parts.state.heads.get(pull), self._parts.now() // HEAD_CACHE_MS
 
     async def compare(self, repo: RepoId, base: str, head: str) -> BranchChanges:
         """Fetch what the commit ``head`` has changed since it diverged from the commit ``base``."""

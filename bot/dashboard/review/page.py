@@ -7,6 +7,7 @@ from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.review.branches import add_branches
+from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import build_overview
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
@@ -66,8 +67,10 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
         await _prepare_row(row, pull, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
-    listing, _, remarking = await asyncio.gather(
-        try_fetch_listing(plan, viewer, parts),
+    listing = await try_fetch_listing(plan, viewer, parts)
+    for pull, remote in listing.pulls.items() if listing else ():
+        parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
+    _, remarking = await asyncio.gather(
         add_branches(fetches, plan, viewer, request),
         describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
     )
