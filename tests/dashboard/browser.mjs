@@ -74,7 +74,8 @@ async function check(page) {
 // Tab reaches each control in the order of the document, and shows where it is.
 async function checkKeyboard(page) {
   const controls = await page.evaluateHandle(() =>
-    [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]')].filter((one) => one.checkVisibility()));
+    [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]')]
+      .filter((one) => one.checkVisibility() && !one.matches('[aria-hidden="true"][tabindex="-1"]'))); // as the button for Enter
   for (let left = await controls.evaluate((all) => all.length); left > 0; left--) {
     let missed = "same";
     for (let parts = 0; missed === "same" && parts < 10; parts++) { // a date has several
