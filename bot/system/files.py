@@ -25,6 +25,11 @@ def remove_file(path: Path) -> None:
     _retry_on_permission_error(lambda: path.unlink(missing_ok=True))
 
 
+def make_link(path: Path, target: Path) -> None:
+    """Make ``path`` a symbolic link to ``target``. Raises OSError, as Windows does without its developer mode."""
+    path.symlink_to(target, target_is_directory=(path.parent / target).is_dir())
+
+
 def is_link(path: Path) -> bool:
     """Return whether ``path`` is a symbolic link or a Windows junction."""
     status = path.lstat()

@@ -7,7 +7,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from bot.system.files import is_link, remove_tree, write_script
+from bot.system.files import is_link, make_link, remove_tree, write_script
 
 _SETTINGS_NAMES = ("config", "config.worktree", "commondir", "hooks")
 """The entries of a git folder that can make git start a program."""
@@ -70,7 +70,7 @@ def _replace_entries(
         path.parent.mkdir(exist_ok=True)
         remove_tree(path)
         if entry.link_target:
-            path.symlink_to(entry.link_target)
+            make_link(path, entry.link_target)
         elif entry.is_script:
             write_script(path, entry.content)
         else:
