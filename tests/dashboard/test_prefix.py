@@ -100,4 +100,4 @@ def test_track_split_and_run_actions_redirect_within_the_secret_prefix():
     assert press(plan, "split") == plan
     harness.settle()
     proposal = re.findall(f'href="({prefix}/drafts/.*?)"', read(plan))[0]
-    assert press(proposal, "approve") == f"{prefix}/"
+    assert press(proposal, "approve") == plan
