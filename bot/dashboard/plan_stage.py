@@ -38,7 +38,7 @@ async def _describe_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:
         return None
     if not await may_see_plan_cost(viewer, usage):
         return UsageRow(seconds=usage.seconds, dollars=None, estimated=False)
-    return UsageRow(seconds=usage.seconds, dollars=usage.dollars, estimated=usage.estimated)
+    return UsageRow(seconds=usage.seconds, dollars=usage.dollars, estimated=usage.is_cost_estimated)
 
 
 async def may_see_plan_cost(viewer: Viewer, usage: PlanUsage) -> bool:

@@ -39,7 +39,7 @@ def format_headline(stage: StageDescription, usage: PlanUsage) -> str:
     if usage.seconds:
         parts.append(_format_duration(usage.seconds))
     if usage.dollars:
-        parts.append(f"{'at most ' if usage.estimated else ''}${usage.dollars:.2f}")
+        parts.append(f"{'at most ' if usage.is_cost_estimated else ''}${usage.dollars:.2f}")
     return " · ".join(parts)
 
 

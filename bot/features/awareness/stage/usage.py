@@ -26,7 +26,7 @@ class PlanUsage:
         return self.total.cost / MICROS_PER_DOLLAR
 
     @property
-    def estimated(self) -> bool:
+    def is_cost_estimated(self) -> bool:
         """Whether ``dollars`` is an upper bound, since an agent reported no cost."""
         return self.has_estimated_attempt or self.total.assumed_review_cost > 0
 
