@@ -81,7 +81,6 @@ def test_review_of_a_lost_runner_is_charged_its_allowance(is_resumed):
     assert get_profile_row(harness).reviewing == 0
 
 
-@pytest.mark.long
 def test_author_that_may_have_spent_all_dollars_gets_advice_in_place_of_a_review():
     harness = RunHarness()
     harness.limit(dollars=5)

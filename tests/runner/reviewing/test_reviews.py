@@ -293,7 +293,6 @@ async def test_answer_to_a_question_in_the_round_reaches_author_and_reviewer(wor
     assert "A stub will do." in work.list_prompts("reviewer")[1]
 
 
-@pytest.mark.long
 async def test_branch_that_moves_during_each_review_is_published_without_an_old_verdict(work):
     work.script([STUB], [SOUND])
     await work.publish()
@@ -307,7 +306,6 @@ async def test_branch_that_moves_during_each_review_is_published_without_an_old_
     assert work.count_runs() == (2, 4)
 
 
-@pytest.mark.long
 async def test_review_with_a_silent_run_shows_the_cost_that_is_charged(work):
     work.script([STUB], ['echo "Looks good" > "$answer"; exit', SOUND])
     assert (await work.publish()).dollars == (await work.fetch_run()).review_dollars == 0.25
